@@ -11,18 +11,16 @@ export {
   writeOwnLeaf,
 } from "./certificates";
 export {
+  assertCorrectContext,
+  assertOwner,
+  assertOwnNamespace,
+  assertPermissions,
   awaitOwnIssuer,
   awaitPrerequisites,
   backupNote,
-  type Claim,
   checkPrerequisites,
   claimCluster,
-  comingHorizon,
   deletedObjects,
-  demandOwner,
-  demandOwnNamespace,
-  demandRightContext,
-  demandRights,
   dueOnHosts,
   dueSentence,
   type ExistingObject,
@@ -41,9 +39,11 @@ export {
   mayOnlyRead,
   missingPrerequisites,
   nearOutages,
+  type OwnerClaim,
   objectsOf,
   otherOwners,
   ownIssuerProblems,
+  predictTrustExpiry,
   type RecordedObjects,
   readableLifetimes,
   readCertificateLifetimes,
@@ -91,7 +91,7 @@ export {
 } from "./data";
 export { destroyHosts, type HandedLeaf, type HostsRequest } from "./hosts";
 export { clearLeftPlace, findSeeded, foreignClaimsWarning, isUnformed, isVacant } from "./operations/create";
-export { giveUpMigration, hasVoted, isMigrating, leaveMigration, withLiveMigration } from "./operations/migrate";
+export { abortMigration, hasVoted, isMigrating, leaveMigration, withLiveMigration } from "./operations/migrate";
 export { reconcilePeerServices } from "./operations/peers";
 export {
   type Cost,
@@ -107,16 +107,16 @@ export {
   Status,
   sequenceOf,
   stepLines,
-  unforeseenCost,
+  unknownCost,
 } from "./plan";
 export * from "./ports";
 export { deployedVersion, type Plan, readPodDefaults, reportedVersion } from "./restarts";
 export { copyGiven, issuersOf, wantedCopy } from "./sources";
 export * from "./summary";
 export {
+  assertSamePlace,
   carryOutHosts,
   certManagerObjects,
-  demandSamePlace,
   type EarlierHosts,
   extendTrust,
   type Findings,

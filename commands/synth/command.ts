@@ -42,7 +42,7 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   if (values.help) return streams.out(USAGE);
   const { ca, output } = values;
   const [first, second] = positionals;
-  demandOneMode(values);
+  assertOneMode(values);
   if (values.walk) {
     if (!first || !second || positionals.length > 2) throw new UserError(`--walk needs two stack files\n\n${USAGE}`);
     if (values.lock !== undefined)
@@ -68,7 +68,7 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   const spec = readStackFile(first);
   if (!values["no-validate"]) validateKubernetesFields(spec);
   if (values.restore !== undefined) return streams.out(toYaml(restoreObjects(spec, values.restore), []));
-  if (values.new) demandOwnData(spec);
+  if (values.new) assertOwnData(spec);
   const trusted = trustedCas(spec, ca);
   writeSettled(
     spec,
@@ -78,7 +78,7 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   );
 }
 
-function demandOneMode(values: Partial<Record<keyof typeof OPTIONS, unknown>>): void {
+function assertOneMode(values: Partial<Record<keyof typeof OPTIONS, unknown>>): void {
   const [mode, other] = (["restore", "stopped", "new", "walk"] as const).filter((name) => values[name] !== undefined);
   if (other && mode !== "new") throw new UserError(`--${mode} does not go with --${other}\n\n${USAGE}`);
   if (mode === "restore" && values.output !== undefined)
@@ -87,7 +87,7 @@ function demandOneMode(values: Partial<Record<keyof typeof OPTIONS, unknown>>): 
     );
 }
 
-function demandOwnData(spec: EtcdSpec): void {
+function assertOwnData(spec: EtcdSpec): void {
   const key = foreignDataKey(spec);
   if (key)
     throw new UserError(

@@ -36,7 +36,7 @@ export interface Walk {
 export async function planRestarts(from: EtcdSpec, to: EtcdSpec, cas: Cas): Promise<Walk> {
   const first = allObjects(from, settledObjects(from, cas.from));
   const settled = allObjects(to, settledObjects(to, cas.to));
-  demandCas(from, to, cas);
+  assertCas(from, to, cas);
   const outline = await outlineUpdate({ from, to, cas });
   const stages = outline.stages.map(({ objects, ...stage }) => ({
     ...stage,
@@ -71,7 +71,7 @@ function claimTemplateNotes(from: EtcdSpec, stages: WalkStage[]): string[] {
 }
 
 /** Whether members restart depends on the CAs, as long as they use TLS before and after. */
-function demandCas(from: EtcdSpec, to: EtcdSpec, cas: Cas): void {
+function assertCas(from: EtcdSpec, to: EtcdSpec, cas: Cas): void {
   const { issuerChanged } = classify(from, to);
   if (!from.tls || !to.tls || (cas.from !== undefined && cas.to !== undefined)) return;
   throw new ConfigError([

@@ -96,7 +96,7 @@ export async function markVolumesWithData(cluster: KubeCluster): Promise<void> {
   const [pods, bootstrap] = await Promise.all([cluster.pods(), cluster.platform.members.bootstrap!(spec)]);
   const isClosed = same(bootstrap, closedBootstrap(spec));
   const hasData = async (pod: LivePod): Promise<boolean> =>
-    pod.ready || (isClosed && ((await cluster.vitals(pod).catch(tolerate("no-answer")))?.applied ?? 0) > 0);
+    pod.ready || (isClosed && ((await cluster.publicStatus(pod).catch(tolerate("no-answer")))?.applied ?? 0) > 0);
   const found = await Promise.all(pods.map(hasData));
   if (found.filter(Boolean).length === spec.replicas) await markVolumes(cluster);
 }

@@ -82,8 +82,9 @@ async function updateCluster(args: string[], streams: Streams): Promise<void> {
     if (error instanceof UserError) throw error;
     if (error instanceof LockFileError) throw new UserError(say(error.message));
     // A stack trace helps only with a fault of this package.
-    const isForeseen = error instanceof ConfigError || error instanceof Refusal || codeOf(error) !== "ETCD_UNEXPECTED";
-    throw isForeseen ? new UserError(say(failureText(error))) : error;
+    const isExpectedError =
+      error instanceof ConfigError || error instanceof Refusal || codeOf(error) !== "ETCD_UNEXPECTED";
+    throw isExpectedError ? new UserError(say(failureText(error))) : error;
   } finally {
     apply?.stop();
   }

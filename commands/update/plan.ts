@@ -55,16 +55,16 @@ export async function showPlan(ports: UpdatePorts, spec: EtcdSpec, { record, loc
   const { finished: previous } = record;
   const cluster = new Cluster(ports, spec);
   if (ports.view) void early(readAhead(cluster));
-  await demandOwnNames(cluster, previous);
+  await assertOwnNames(cluster, previous);
   const first = spec.tls && (await previewFirstHalf(ports, spec, record));
-  demandFormed(first);
+  assertFormed(first);
   const second = await previewSecondHalf(
     ports,
     spec,
     record,
     first?.isDue ? undefined : spec.tls && record.trust?.settled,
   );
-  demandFormed(second);
+  assertFormed(second);
   const summary = summarizePlan(joinHalves(first, second), previous, spec);
   const changed = objectLines(spec, objects);
   report.plan([
@@ -96,7 +96,7 @@ export function secretsOf(spec: EtcdSpec): CertificateSecret[] {
 }
 
 /** Throws if the update would overwrite a Secret of somebody else, or could not create its issuer. */
-async function demandOwnNames({ ports, spec }: KubeCluster, previous: EtcdSpec): Promise<void> {
+async function assertOwnNames({ ports, spec }: KubeCluster, previous: EtcdSpec): Promise<void> {
   const [issuer, before] = [ownIssuerOf(spec), ownIssuerOf(previous)];
   const changed =
     issuer && before?.generation === issuer.generation ? changedCaProblems(before, issuer, "tls.issuer") : [];
@@ -108,7 +108,7 @@ async function demandOwnNames({ ports, spec }: KubeCluster, previous: EtcdSpec):
   await Promise.all(added.map((secret) => claimSecret(ports, secret)));
 }
 
-function demandFormed(half: { startsOver?: unknown } | undefined): void {
+function assertFormed(half: { startsOver?: unknown } | undefined): void {
   if (!half?.startsOver) return;
   throw new CodedError(
     "ETCD_MEMBER_NOT_READY",

@@ -36,7 +36,7 @@ export async function findStart(
   const file = readFile(operator, source, writesLock);
   const cluster = new Cluster(ports, file?.spec ?? wantedConfig(source, undefined).spec);
   const [live, stored] = await Promise.all([cluster.workload(), readRecord(ports.kube, cluster.spec)]);
-  const workload = demandOwn(cluster, live, operator.server);
+  const workload = requireOwnWorkload(cluster, live, operator.server);
   const id = lockIdOf(workload.object) ?? stored?.lock.id;
   if (file && id !== undefined && id !== file.id)
     throw new LockFileError(
@@ -80,7 +80,7 @@ function readFile(operator: Operator, source: LockedSource, writesLock: boolean)
   }
 }
 
-function demandOwn({ spec }: KubeCluster, workload: LiveWorkload | undefined, server: string): LiveWorkload {
+function requireOwnWorkload({ spec }: KubeCluster, workload: LiveWorkload | undefined, server: string): LiveWorkload {
   const name = `${spec.workload.kind} ${spec.namespace}/${spec.name}`;
   if (!workload)
     throw new CodedError(
@@ -115,7 +115,7 @@ async function fromFile(
 ): Promise<Omit<Start, "stored">> {
   const { kube } = cluster.ports;
   const left = await unapplied(kube, file);
-  if (left.length > 0 && isGivenUp(file, record, wantedConfig(source, record.finished).spec)) {
+  if (left.length > 0 && mayDeleteUnreachable(file, record, wantedConfig(source, record.finished).spec)) {
     const lock = { ...record.lock, serial: file.serial + 1, parent: digestOf(record.lock) };
     const rewrite = "take back the last change of the lock file, which was not applied";
     return {
@@ -133,7 +133,7 @@ async function fromFile(
 }
 
 /** A change that a reviewer or an admission policy has rejected must not hold up the corrected config. */
-function isGivenUp(file: Lock, record: UpdateRecord, wanted: EtcdSpec): boolean {
+function mayDeleteUnreachable(file: Lock, record: UpdateRecord, wanted: EtcdSpec): boolean {
   return digestOf(file) !== digestOf(record.lock) && !same(file.spec, wanted);
 }
 

@@ -6,7 +6,7 @@ import { isDeferred, mapInput } from "./inputs";
 import { type PartialSpec, partialSpecOf, withUnknownFields } from "./partial-spec";
 import { filledIn } from "./placeholder";
 import { type Args, decidingTls, type Reader, readArgs } from "./read-args";
-import type { Variant } from "./stand-ins";
+import type { Variant } from "./sample-values";
 import { commonPart, withLastValues } from "./variants";
 
 /** Adds a check to the object. It is not applied in a preview that cannot plan the update. */

@@ -4,14 +4,14 @@ import type { KubeObject } from "../../manifests";
 import { backupClassOf, withBackupClass } from "./fixed-values";
 import { isDeferred } from "./inputs";
 import type { Args } from "./read-args";
-import { type Variant, withStandIns } from "./stand-ins";
+import { type Variant, withSampleValues } from "./sample-values";
 
 /**
  * What a preview knows of a spec with unknown values. Without it, the name of every object would be unknown, and Pulumi would
  * plan to replace them all.
  */
 export interface PartialSpec extends Variant {
-  /** Present if no unknown value reaches the members, so that the update can be planned. See `withStandIns`. */
+  /** Present if no unknown value reaches the members, so that the update can be planned. See `withSampleValues`. */
   other?: Variant;
   /** The keys at the top that were left out, because `NOT_KNOWN` is no valid value in them. */
   lacks: string[];
@@ -34,7 +34,8 @@ export function partialSpecOf(
       const unknown = unknownKeys(args);
       if (unknown.includes("namespace")) return undefined;
       // A plan must not rest on a namespace or a domain that is only assumed.
-      const variants = ["namespace", "clusterDomain"].every((key) => found[key] === args[key]) && withStandIns(args);
+      const variants =
+        ["namespace", "clusterDomain"].every((key) => found[key] === args[key]) && withSampleValues(args);
       if (variants) return { ...variants[0], other: variants[1], lacks: [] };
       const all = Object.keys(args).filter((key) => key !== "namespace");
       for (const lacks of [[], unknown, all]) {

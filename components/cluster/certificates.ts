@@ -157,12 +157,12 @@ function onlyTrusted(
     certificate,
     "secretName",
     trusted,
-    (found) => demandTrusted(found, spec, certificate.metadata.name),
+    (found) => assertTrusted(found, spec, certificate.metadata.name),
     waits,
   );
 }
 
-export function demandTrusted(trusted: EtcdSpec, spec: EtcdSpec, name: string): void {
+export function assertTrusted(trusted: EtcdSpec, spec: EtcdSpec, name: string): void {
   if (same(issuedFor(trusted), issuedFor(spec))) return;
   throw runError(
     withCode(

@@ -28,7 +28,7 @@ export function readClientOptions(
 }
 
 /** The members must accept the application in the way in which it connects. */
-export function demandAccess(spec: EtcdSpec, application: string, plaintext: boolean): void {
+export function assertAccess(spec: EtcdSpec, application: string, plaintext: boolean): void {
   const { tls } = spec;
   if (!tls) return;
   if (plaintext && !tls.client.alsoPlaintext)
@@ -38,10 +38,10 @@ export function demandAccess(spec: EtcdSpec, application: string, plaintext: boo
       "the members accept only TLS",
       "Set etcd:tls.client.alsoPlaintext, or remove this option",
     );
-  if (!plaintext && tls.client.auth === "required") demandCertificate(spec, application);
+  if (!plaintext && tls.client.auth === "required") assertCertificate(spec, application);
 }
 
-export function demandCertificate(spec: EtcdSpec, application: string): void {
+export function assertCertificate(spec: EtcdSpec, application: string): void {
   const names = Object.keys(applicationSecrets(spec));
   if (names.includes(application)) return;
   const others = names.length > 0 ? `, or use one of its names: ${names.join(", ")}` : "";

@@ -16,7 +16,7 @@ import type { EtcdClient, EtcdClientFiles, EtcdClientOptions } from "../certific
 import { ClientFiles } from "../resources/client-files";
 import { dependingOn } from "../resources/depending-on";
 import type { ChildContext } from "../resources/dynamic";
-import { demandAccess, demandCertificate, readClientOptions } from "./client-checks";
+import { assertAccess, assertCertificate, readClientOptions } from "./client-checks";
 import type { AsApplied } from "./left-out";
 
 /** The applications of one cluster. */
@@ -43,7 +43,7 @@ export class Clients {
       return { name, projected: { defaultMode: 0o644, ...files } as core.v1.ProjectedVolumeSource };
     };
     const source = this.cluster.from((spec) => {
-      readingArgsOf(this.place.name, () => demandAccess(spec, application, plaintext));
+      readingArgsOf(this.place.name, () => assertAccess(spec, application, plaintext));
       return volumeOf(spec);
     });
     const volume = dependingOn(this.applied(source, volumeOf), this.ready);
@@ -74,7 +74,7 @@ export class Clients {
 
   private declareFiles(application: string): EtcdClientFiles {
     const { name, parent, connection } = this.place;
-    readingArgsOf(name, () => demandCertificate(this.cluster.shape, application));
+    readingArgsOf(name, () => assertCertificate(this.cluster.shape, application));
     const alias = applicationAlias(application);
     const opts = { parent, connection, dependsOn: this.ready };
     const { certificate, key } = new ClientFiles(`${name}-${alias}`, { spec: this.cluster.spec, alias }, opts);

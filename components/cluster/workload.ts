@@ -102,10 +102,10 @@ export function requireRollout(
   spec: EtcdSpec,
   mayWait: (last: EtcdSpec) => Promise<boolean>,
 ): KubeObject {
-  return onlyIf(workload, "replicas", rolledOut, (found) => demandRolledOut(found, spec), mayWait);
+  return onlyIf(workload, "replicas", rolledOut, (found) => assertRolledOut(found, spec), mayWait);
 }
 
-export function demandRolledOut(rolledOut: EtcdSpec, spec: EtcdSpec): void {
+export function assertRolledOut(rolledOut: EtcdSpec, spec: EtcdSpec): void {
   if (same(declaredSpec(rolledOut), spec)) return;
   throw runError(
     withCode(

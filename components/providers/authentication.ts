@@ -44,7 +44,7 @@ export const authentication: KubeMethods<AuthenticationInputs> = {
 
   checkReadOnly: checkConfigOnly,
 
-  unforeseen: () => ({ plan: [UNKNOWN_USER_STEPS] }),
+  inputsWithoutPlan: () => ({ plan: [UNKNOWN_USER_STEPS] }),
 
   diff: (_olds, { plan = [] }) => plan.length > 0,
 

@@ -2,12 +2,12 @@ import type * as pulumi from "@pulumi/pulumi";
 import { ConfigError, type EtcdSpec } from "../../config";
 import {
   awaitPrerequisites,
-  type Claim,
   Cluster,
   codeOf,
   failureText,
   isNeededLater,
   missingPrerequisites,
+  type OwnerClaim,
   type Ports,
   type RecordedObjects,
   Refusal,
@@ -17,8 +17,8 @@ import { appliesNothing } from "../state/cli-command";
 import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
 import { configureAccess } from "./access";
 import { type Connection, isReconnected, WrongGuess } from "./connection";
+import { mayDeleteUnreachable } from "./delete-unreachable";
 import { logged } from "./engine-log";
-import { isGivenUp } from "./given-up";
 import { noteKeyPrefix, prefixed } from "./key-prefix";
 import { EngineReport } from "./report";
 import { Command, type Session } from "./session";
@@ -63,7 +63,7 @@ export interface Methods<I extends CommonInputs, P> {
    */
   check(ports: P, olds: Partial<I>, news: I, session: Session): Promise<object>;
   /** Added to the inputs if a preview cannot look at the cluster. */
-  unforeseen?(olds: Partial<I>, news: I): object;
+  inputsWithoutPlan?(olds: Partial<I>, news: I): object;
   /** Whether an update has something to do. */
   diff(olds: I, news: I): boolean;
   /** Lines for a preview that need the outputs of the last update, which `check` does not get. */
@@ -131,7 +131,7 @@ export function provider<I extends CommonInputs, P>(
       noteKeyPrefix(wanted);
       checked.add(wanted.resourceUrn);
       command.noteConnection(wanted);
-      const inputs = { ...wanted, ...methods.unforeseen?.(before, wanted) };
+      const inputs = { ...wanted, ...methods.inputsWithoutPlan?.(before, wanted) };
       const look = async (): Promise<object> => {
         const ports = await open(wanted);
         return methods
@@ -179,7 +179,9 @@ export function provider<I extends CommonInputs, P>(
       const { read } = methods;
       const refresh = async (): Promise<object | undefined> => {
         if (!read) return before;
-        return (await isGivenUp(before, () => open(before))) ? undefined : read(viewOf(await open(before)), before);
+        return (await mayDeleteUnreachable(before, () => open(before)))
+          ? undefined
+          : read(viewOf(await open(before)), before);
       };
       const after = await refresh().catch(failWithCode);
       if (after) refreshed.set(before.resourceUrn, methods.drifted?.(before, after as I) ?? false);
@@ -200,7 +202,7 @@ export function provider<I extends CommonInputs, P>(
       noteKeyPrefix(last);
       const remove = async (): Promise<void> => {
         // Also with nothing to delete: a failure here ends a destroy before Pulumi forgets the objects that this one depends on.
-        if (!(await isGivenUp(last, () => open(last)))) await methods.delete?.(await open(last), last);
+        if (!(await mayDeleteUnreachable(last, () => open(last)))) await methods.delete?.(await open(last), last);
       };
       await logging(last, remove);
     },
@@ -217,9 +219,12 @@ const NEW_FORM =
 
 /** Throws the error as Pulumi is to print it. A stack trace helps only with a fault of this package. */
 export function failWithCode(cause: Error): never {
-  const isForeseen = cause instanceof ConfigError || cause instanceof Refusal || codeOf(cause) !== "ETCD_UNEXPECTED";
+  const isExpectedError =
+    cause instanceof ConfigError || cause instanceof Refusal || codeOf(cause) !== "ETCD_UNEXPECTED";
   // A new error, because several resources can fail with the same one.
-  throw Object.assign(new Error(prefixed(failureText(cause)), { cause }), { stack: isForeseen ? "" : cause.stack });
+  throw Object.assign(new Error(prefixed(failureText(cause)), { cause }), {
+    stack: isExpectedError ? "" : cause.stack,
+  });
 }
 
 /** Whether this is the resource whose row shows the plan. */
@@ -279,7 +284,7 @@ export function ifKnown<T>(value: T): T | undefined {
 }
 
 /** The owner to claim the cluster for. The first preview does not know the owner's ID: it uses the former owner. */
-export function claimOf(olds: { owner?: string }, { owner, adopt }: { owner: string; adopt?: string }): Claim {
+export function claimOf(olds: { owner?: string }, { owner, adopt }: { owner: string; adopt?: string }): OwnerClaim {
   return { owner: ifKnown(owner) ?? olds.owner ?? "not known yet", formerOwner: olds.owner, adopt };
 }
 

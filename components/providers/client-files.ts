@@ -23,7 +23,7 @@ export const clientFiles: KubeMethods<FilesInputs> = {
   id: ({ spec, alias }) => `${spec.namespace}/${spec.name}-${alias}`,
 
   async check(ports, olds, news, session): Promise<Files> {
-    if (news.dryRun) return foreseeFiles(ports, olds, news, session);
+    if (news.dryRun) return predictFiles(ports, olds, news, session);
     const cluster = new Cluster(ports, news.spec);
     return cluster.wait("ETCD_PREREQUISITE_MISSING", `Secret ${secretOf(news)}`, async () => {
       const done = filesOf(await cluster.secret(secretOf(news)));
@@ -31,23 +31,23 @@ export const clientFiles: KubeMethods<FilesInputs> = {
     });
   },
 
-  checkReadOnly: (ports, olds, news, session) => foreseeFiles(ports, olds, news, session, filesOf(olds)),
+  checkReadOnly: (ports, olds, news, session) => predictFiles(ports, olds, news, session, filesOf(olds)),
 
-  unforeseen: (_olds, { dryRun }) => (dryRun ? COMING : {}),
+  inputsWithoutPlan: (_olds, { dryRun }) => (dryRun ? COMING : {}),
 
   diff: (olds, news) => olds.certificate !== news.certificate || olds.key !== news.key,
 };
 
 /** `unseen`: what stands for a Secret that is not found. */
-async function foreseeFiles(
+async function predictFiles(
   ports: ProviderPorts,
   olds: Partial<FilesInputs>,
   news: FilesInputs,
-  { foresight, whole }: Session,
+  { predictedOutputs, whole }: Session,
   unseen: Files = COMING,
 ): Promise<Files> {
   if (olds.certificate && changesCaAtOnce(whole?.steps ?? [])) ports.report.warn(lateCopy(news.alias));
-  if (!foresight || foresight.issued.includes(news.alias)) return COMING;
+  if (!predictedOutputs || predictedOutputs.issued.includes(news.alias)) return COMING;
   return filesOf(await new Cluster(ports, news.spec).secret(secretOf(news))) ?? unseen;
 }
 

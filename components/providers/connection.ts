@@ -26,7 +26,7 @@ export interface Connection extends ProviderSettings {
 export class WrongGuess extends Error {}
 
 /** Throws `Refusal` if the explicit provider and the engine connect to different clusters. */
-export async function demandSameCluster(
+export async function assertSameCluster(
   { kube }: Pick<KubePorts, "kube">,
   { kubeSystem, guessed }: Connection,
 ): Promise<void> {

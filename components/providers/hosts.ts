@@ -1,11 +1,11 @@
 import { codedProblem, droppedHosts, type LeafSpec, same } from "../../config";
 import {
   ANY_FAILURE,
+  assertSamePlace,
   Cluster,
   type Cost,
   carryOutHosts,
   costOf,
-  demandSamePlace,
   destroyHosts,
   dueOnHosts,
   type EarlierHosts,
@@ -19,7 +19,7 @@ import {
   summarizePlan,
   summaryLines,
   tolerate,
-  unforeseenCost,
+  unknownCost,
   verifyMembership,
   warnOfKnownBugs,
 } from "../../rollout";
@@ -64,7 +64,7 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
   id: ({ spec, owner }) => `${owner}/${spec.name}`,
 
   async check(own, olds, given, session) {
-    demandSamePlace(given.spec, earlierOf(olds));
+    assertSamePlace(given.spec, earlierOf(olds));
     if (isUnknown(given.rootPassword) && mayRun(olds, given)) {
       own.report.plan([UNKNOWN_PASSWORD]);
       return {};
@@ -94,7 +94,7 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
     const isCopied = news.access.upload !== undefined;
     await warnOfKnownBugs(new Cluster(ports, news.spec), { previous: olds.spec, steps: page.steps, isCopied });
     if (news.dryRun) ports.report.plan(summaryLines(page, olds.spec, news.spec), page.steps);
-    else session.command.logOf(news.resourceUrn)?.foresee(page.steps, page.lockouts);
+    else session.command.logOf(news.resourceUrn)?.predict(page.steps, page.lockouts);
     return {
       ...version,
       operation,
@@ -106,10 +106,10 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
     };
   },
 
-  unforeseen: (olds, news) => ({
+  inputsWithoutPlan: (olds, news) => ({
     // Otherwise a saved plan would not allow the update to have one.
     ...(news.dryRun && { operation: UNKNOWN }),
-    cost: unforeseenCost(mayRun(olds, news)),
+    cost: unknownCost(mayRun(olds, news)),
     discarded: olds.discarded,
     keptVersion: olds.keptVersion,
   }),

@@ -2,13 +2,13 @@ import { randomUUID } from "node:crypto";
 import { CodedError, type EtcdSpec, type Liveness, same } from "../../config";
 import { fullName, ownerText } from "../../manifests";
 import {
+  assertOwner,
+  assertOwnNamespace,
+  assertPermissions,
   Cluster,
   claimCluster,
   clearLeftPlace,
   deleteUnusedBackupClaim,
-  demandOwner,
-  demandOwnNamespace,
-  demandRights,
   deployedBackupSize,
   deployedVersion,
   type ExistingObjects,
@@ -27,13 +27,13 @@ import { renamedText } from "../state/renamed";
 import { holder } from "./access";
 import { isReadOnlyPreview } from "./account";
 import { type CommonInputs, ifKnown, isUnknown, type Methods } from "./base";
-import { type Clearance, checkRoute, claimPlace, reviewWorkload } from "./clearance";
 import { type Corrections, findCorrections, seededLine } from "./corrections";
-import { demandUnmoved } from "./moved";
+import { assertUnmoved } from "./moved";
 import type { ProviderPorts } from "./ports";
+import { checkRoute, claimPlace, type Preflight, reviewWorkload } from "./preflight";
 import { namespaceRefusal, oldDependenciesRefusal } from "./replacements";
 
-interface IdentityInputs extends CommonInputs, Clearance, Corrections {
+interface IdentityInputs extends CommonInputs, Preflight, Corrections {
   /** Organization, project and stack: the owner's name for people. */
   stack: string;
   /** Where the cluster is. Absent on hosts: there the rollout itself checks the owner. */
@@ -92,9 +92,9 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     if (route.stop) return { ...kept, ...route };
     const coming = ifKnown(news.coming);
     // Pulumi writes the Services before it checks the rollout.
-    if (!dryRun && coming) await demandRights(new Cluster(ports, coming));
+    if (!dryRun && coming) await assertPermissions(new Cluster(ports, coming));
     const isReadOnly = early(isReadOnlyPreview(ports, news, place.namespace, session));
-    if (createNamespace && olds.ownerId === undefined) await demandOwnNamespace(ports, place);
+    if (createNamespace && olds.ownerId === undefined) await assertOwnNamespace(ports, place);
     const owner = ownerText(stack, ownerId ?? "new");
     const live = early(ports.kube.workload(place as EtcdSpec));
     const existing = early(existingOf(ports, olds, news));
@@ -111,7 +111,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     if (foreign) ports.report.warn(foreign);
     const workloadName = fullName({ kind: place.workload.kind, metadata: place });
     session.isUnrecorded = news.recorded?.names.includes(workloadName) === false;
-    if (session.isUnrecorded) demandOwner(place, { owner }, await live);
+    if (session.isUnrecorded) assertOwner(place, { owner }, await live);
     session.recordedWorkload = news.recorded?.uids[news.recorded.names.indexOf(workloadName)];
     session.recorded = news.recorded;
     const adopts = step !== undefined;
@@ -125,7 +125,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const workload = olds.ownerId === undefined || adopts ? await live : undefined;
     const isSizeOpen = backupSize !== undefined && (olds.backupSize === undefined || adopts);
     const { formerService, backupClass, seeded, ...found } = await corrections;
-    if (olds.place && !formerService) await demandUnmoved(ports, olds.place, place, coming, news.recorded);
+    if (olds.place && !formerService) await assertUnmoved(ports, olds.place, place, coming, news.recorded);
     // Pulumi may ignore the class of a claim that it has imported, and would then not create it again.
     const isImported = Object.keys((await existing) ?? {}).some((key) => key.startsWith("PersistentVolumeClaim"));
     const remakesBackupClaim = isImported ? undefined : found.remakesBackupClaim;
@@ -168,7 +168,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     return {};
   },
 
-  unforeseen: (olds, news) => ({
+  inputsWithoutPlan: (olds, news) => ({
     contested: olds.contested,
     existing: olds.existing,
     defaultVersion: olds.defaultVersion ?? news.defaultVersion,

@@ -1,12 +1,12 @@
 import { hosts as hostRollout } from "./hosts";
 import { kubernetesProviders } from "./kubernetes";
 import { guardingMachines } from "./machines/guard";
-import { surroundings } from "./machines/surroundings";
+import { guardPorts } from "./machines/guard-ports";
 import { portsFor } from "./ports";
 
 export type { ExistingObject, ExistingObjects, RecordedObjects } from "../../rollout";
 export type { Connection } from "./connection";
-export const hosts = guardingMachines(hostRollout, surroundings);
+export const hosts = guardingMachines(hostRollout, guardPorts);
 export const {
   authentication,
   certificateSecret,

@@ -11,20 +11,20 @@ import {
 } from "../../rollout";
 import { renamedText } from "../state/renamed";
 import { ifKnown, isUnknown } from "./base";
-import { type Clearance, checkRoute } from "./clearance";
 import type { Connection } from "./connection";
 import { type HeldSecret, secretMethods } from "./held-secret";
 import type { ProviderPorts } from "./ports";
+import { checkRoute, type Preflight } from "./preflight";
 import { namespaceRefusal, oldDependenciesRefusal } from "./replacements";
 import type { Route } from "./route";
 
 /** How the last generation of an issuer was reached. The state of earlier releases has only the connection. */
-export interface FormerRoute extends Pick<Clearance, "route"> {
+export interface FormerRoute extends Pick<Preflight, "route"> {
   secretName: string;
   connection?: Connection | undefined;
 }
 
-interface IssuerInputs extends HeldSecret, Clearance {
+interface IssuerInputs extends HeldSecret, Preflight {
   issuer: IssuerSpec;
   /** Where the config has the issuer's keys. */
   path: string;
@@ -92,7 +92,7 @@ export const issuerSecret = secretMethods<IssuerInputs>({
     return isUnknown(stored.replacesNamespace) ? namespaceRefusal(stored.namespace, LOSS) : undefined;
   },
 
-  unforeseen: ({ existing }) => ({ existing }),
+  inputsWithoutPlan: ({ existing }) => ({ existing }),
 
   diff: (olds, { drift, stop, existing, route }) =>
     isOutdated(olds.route, route) || drift !== undefined || olds.stop !== stop || !same(olds.existing, existing),

@@ -1,9 +1,9 @@
 import { CodedError, headlessServiceName } from "../../config";
 import { renderServices } from "../../manifests";
 import {
+  assertCorrectContext,
   Cluster,
   deletedObjects,
-  demandRightContext,
   early,
   type Labelling,
   labellingPort,
@@ -37,13 +37,13 @@ export function kubernetesProviders(
   return {
     // On hosts, the owner is only an ID in the state.
     identity: provider((inputs, session) => (inputs.place ? open(inputs, session) : undefined), identity, command),
-    trustBundle: provider(open, forReaders(withSurroundings(trustBundle)), command),
+    trustBundle: provider(open, forReaders(withClusterChecks(trustBundle)), command),
     certificateSecret: provider(open, forReaders(certificateSecret), command),
     issuerSecret: provider(open, forReaders(issuerSecret), command),
     leafSecret: provider(open, forReaders(leafSecret), command),
     copiedSecret: provider(open, forReaders(copiedSecret), command),
     migration: provider(open, forReaders(migration), command),
-    rollout: provider(open, forReaders(withSurroundings(rollout)), command),
+    rollout: provider(open, forReaders(withClusterChecks(rollout)), command),
     membership: provider(open, forReaders(membership), command),
     authentication: provider(open, forReaders(authentication), command),
     clientFiles: provider(open, forReaders(clientFiles), command),
@@ -59,10 +59,10 @@ function withLabelling(ports: ProviderPorts, inputs: CommonInputs, session: Sess
 }
 
 /** The check of a resource that restarts members, side by side with that of its surroundings, whose refusal counts first. */
-function withSurroundings<I extends AwaitingInputs>(methods: KubeMethods<I>): KubeMethods<I> {
+function withClusterChecks<I extends AwaitingInputs>(methods: KubeMethods<I>): KubeMethods<I> {
   return aroundChecks(methods, (check) => async (ports, olds, news, session) => {
     const warned = news.dryRun && warnOfOtherUpdate(ports, news.spec, session);
-    const demanded = early(demandSurroundings(ports, olds, news));
+    const demanded = early(assertReachableCluster(ports, olds, news));
     const found = early(check(ports, olds, news, session));
     await warned;
     await demanded;
@@ -71,7 +71,7 @@ function withSurroundings<I extends AwaitingInputs>(methods: KubeMethods<I>): Ku
 }
 
 /** The cluster of the state is here, and restarted members would find each other. */
-async function demandSurroundings(
+async function assertReachableCluster(
   ports: ProviderPorts,
   { spec }: Partial<AwaitingInputs>,
   { dryRun }: AwaitingInputs,
@@ -82,7 +82,7 @@ async function demandSurroundings(
     ? []
     : renderServices(spec).filter(({ metadata }) => metadata.name === headlessServiceName(spec));
   const [, missing] = await Promise.all([
-    demandRightContext(new Cluster(ports, spec)),
+    assertCorrectContext(new Cluster(ports, spec)),
     deletedObjects(ports, needed).catch(tolerate("forbidden")),
   ]);
   if (missing?.length) throw new CodedError("ETCD_CHANGED_EXTERNALLY", missing.join("\n"));

@@ -10,7 +10,7 @@ import {
   deletedObjects,
   dueOf,
   early,
-  type FoundHorizon,
+  type FoundTrustExpiry,
   guardBootstrap,
   inspectMembership,
   isMigrating,
@@ -36,9 +36,9 @@ import {
 import type { NearOutages } from "../state/outputs";
 import { configProtectsMigration, holder } from "./access";
 import { type CommonInputs, viewOf } from "./base";
-import { foreseenOutputs } from "./foresight";
 import { deleteMarks, mark, readMarks } from "./migration-marks";
 import type { ProviderPorts } from "./ports";
+import { previewOutputs } from "./predicted-outputs";
 import type { KubeMethods } from "./read-only";
 import type { Session } from "./session";
 
@@ -53,7 +53,7 @@ interface MembershipInputs extends CommonInputs {
   /** The certificates whose files the program has asked for. */
   copied?: LeafAlias[];
   /** Found by `check`. */
-  horizon?: FoundHorizon | undefined;
+  horizon?: FoundTrustExpiry | undefined;
   /** Only in the outputs. */
   trustHoldsUntil?: string;
   outages?: NearOutages;
@@ -85,7 +85,7 @@ export const membership: KubeMethods<MembershipInputs> = {
 
   checkReadOnly: checkObjects,
 
-  unforeseen: () => ({ drift: [] }),
+  inputsWithoutPlan: () => ({ drift: [] }),
 
   // The dates in the outputs, and the alert that is built from them, must not outlast an outage that somebody has averted.
   diff: (olds, news) =>
@@ -161,7 +161,7 @@ export const membership: KubeMethods<MembershipInputs> = {
   read: async (ports, outputs) => ({ ...outputs, ...(await timeDependentOutputs(new Cluster(ports, outputs.spec))) }),
 };
 
-/** The part of the check that asks no member. `lifetimes`: see `foreseenOutputs`. */
+/** The part of the check that asks no member. `lifetimes`: see `previewOutputs`. */
 async function checkObjects(
   ports: ProviderPorts,
   olds: Partial<MembershipInputs>,
@@ -170,12 +170,12 @@ async function checkObjects(
   lifetimes?: Promise<LeafTerm[]>,
 ): Promise<{ drift: string[] }> {
   const verifies = willVerify(olds, news, session);
-  const foreseen = early(foreseenOutputs(new Cluster(ports, news.spec), session.foresight, lifetimes));
+  const predicted = early(previewOutputs(new Cluster(ports, news.spec), session.predictedOutputs, lifetimes));
   const [deleted] = await Promise.all([
     verifies && !news.dryRun ? [] : reportDeleted(ports, olds.spec, news.spec),
     news.dryRun && reportBackup(ports, news.spec),
   ]);
-  return { ...(await foreseen), drift: verifies ? [] : deleted };
+  return { ...(await predicted), drift: verifies ? [] : deleted };
 }
 
 function willVerify(olds: Partial<MembershipInputs>, news: MembershipInputs, session: Session): boolean {

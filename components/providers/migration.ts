@@ -1,5 +1,5 @@
 import { type EtcdSpec, same } from "../../config";
-import { Cluster, giveUpMigration, hasVoted } from "../../rollout";
+import { abortMigration, Cluster, hasVoted } from "../../rollout";
 import { holder } from "./access";
 import type { CommonInputs, Methods } from "./base";
 import { deleteMarks, mark, readMarks } from "./migration-marks";
@@ -28,7 +28,7 @@ export const migration: Methods<MigrationInputs, ProviderPorts> = {
 
   async delete(ports, { spec, instance }) {
     if ((await readMarks(ports, spec))?.migration !== instance) return;
-    await giveUpMigration(ports, spec, holder);
+    await abortMigration(ports, spec, holder);
     await deleteMarks(ports, spec);
   },
 };

@@ -9,7 +9,7 @@ type Place = Pick<EtcdSpec, "name" | "namespace" | "workload">;
  * Refuses another name or namespace for a cluster that has formed. Rollout does so too, but in an update Pulumi has by then
  * replaced the Services and the issuer. `spec`: undefined if a preview does not know it.
  */
-export async function demandUnmoved(
+export async function assertUnmoved(
   ports: ProviderPorts,
   former: Place,
   place: Place,

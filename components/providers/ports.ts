@@ -14,7 +14,7 @@ import {
 import { configuredAccess } from "./access";
 import { isReadOnlyPreview } from "./account";
 import { isUnknown, type Viewing } from "./base";
-import { type Connection, demandSameCluster, WrongGuess } from "./connection";
+import { assertSameCluster, type Connection, WrongGuess } from "./connection";
 import { endWithEngine } from "./engine-connection";
 import { EngineReport } from "./report";
 import type { KubeConnection, Session } from "./session";
@@ -81,7 +81,7 @@ async function open(connection: Connection | undefined, report: EngineReport): P
   const etcd = new EtcdAdapter(new PodForward(server));
   const clock = new SystemClock(() => server.time);
   const live = { kube, etcd, tls: nodeTls, clock, events: new WorkloadEvents(kube, clock) };
-  if (connection) await demandSameCluster(live, connection);
+  if (connection) await assertSameCluster(live, connection);
   const viewing: KubeConnection["viewing"] = (memory) => ({
     server: server.address,
     kube: kube.remembering(memory),

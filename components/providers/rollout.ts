@@ -16,7 +16,7 @@ import {
   runRollout,
   summarizePlan,
   summaryLines,
-  unforeseenCost,
+  unknownCost,
   warnOfKnownBugs,
   withLiveBackupClaim,
   withLiveMigration,
@@ -27,9 +27,9 @@ import { declaredSpec, type RolloutSpec } from "../state/rollout-spec";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites, UNKNOWN } from "./base";
 import { isReconnected } from "./connection";
-import { foresee } from "./foresight";
 import { type LastRun, lastRun } from "./last-run";
 import type { ProviderPorts } from "./ports";
+import { predict } from "./predicted-outputs";
 import type { KubeMethods } from "./read-only";
 import { oldDependenciesRefusal } from "./replacements";
 import type { Session } from "./session";
@@ -88,12 +88,12 @@ export const rollout: KubeMethods<RolloutInputs> = {
   checkReadOnly: (...call) => checkPlan(previewReadOnly, ...call),
 
   // A saved plan allows the update only what the preview has either known or left unknown.
-  unforeseen(olds, { adopt, spec, dryRun }) {
+  inputsWithoutPlan(olds, { adopt, spec, dryRun }) {
     const isRunning = olds.spec !== undefined || adopt !== undefined;
     const podDefaults = dryRun && !isRunning ? UNKNOWN : olds.spec?.podDefaults;
     return {
       ...(dryRun && { operation: UNKNOWN }),
-      cost: unforeseenCost(isRunning),
+      cost: unknownCost(isRunning),
       ...(!isUnknown(spec) && { spec: { ...spec, podDefaults, pausedFrom: olds.spec?.pausedFrom } }),
     };
   },
@@ -166,7 +166,7 @@ async function checkPlan(
   await warnOfKnownBugs(cluster, { previous: last, steps: summary.steps });
   // An update reports its steps one by one, so only a preview prints the plan.
   if (news.dryRun) ports.report.plan(summaryLines(summary, last, news.spec, news.sketch), summary.steps);
-  else session.command.logOf(news.resourceUrn)?.foresee(found.steps, summary.lockouts);
+  else session.command.logOf(news.resourceUrn)?.predict(found.steps, summary.lockouts);
   session.previewsRestarts = news.dryRun && summary.cost.restarts > 0;
   const getsNewTemplate = summary.steps.some(({ kind }) => kind === "template" || kind === "start-over");
   const pausedFrom = holdsServer && (formerTlsOf(olds) ?? news.spec.tls);
@@ -186,7 +186,7 @@ async function checkPlan(
     replaces: replacedWorkload ? "the workload of a cluster that has never formed" : undefined,
   };
   if (!news.dryRun) return inputs;
-  session.foresight = foresee(olds, news, summary.steps, trustRevision);
+  session.predictedOutputs = predict(olds, news, summary.steps, trustRevision);
   session.onlyReconnects = isReconnected(olds, news) && !differs(olds, { ...news, ...inputs });
   return { ...inputs, trustRevision };
 }

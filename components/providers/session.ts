@@ -2,7 +2,7 @@ import type { EtcdSpec } from "../../config";
 import type { Findings, HostsPorts, KubePorts, Named, RecordedObjects, TokenWork, UpdateRecord } from "../../rollout";
 import type { Memory } from "../../rollout/adapters";
 import type { Connection } from "./connection";
-import type { Foresight } from "./foresight";
+import type { PredictedOutputs } from "./predicted-outputs";
 import { componentOf, UpdateLog } from "./update-log";
 
 /** The inputs that tell one cluster of a program from the others. */
@@ -48,7 +48,7 @@ export interface Session {
   /** Whether the preview has restarts. Only then does it show the duration of the last operation. */
   previewsRestarts?: boolean;
   /** Only in a preview that has a plan. */
-  foresight?: Foresight;
+  predictedOutputs?: PredictedOutputs;
   /** Only in a preview: whether the update only stores new credentials. */
   onlyReconnects?: boolean;
 }

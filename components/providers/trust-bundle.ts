@@ -67,7 +67,7 @@ export const trustBundle: KubeMethods<TrustInputs> = {
     session.firstHalf = isDue ? { ...part, previous: olds.spec } : idle;
     // An update does these steps before it checks Rollout, whose warning would come too late.
     if (!news.dryRun) printWarnings(ports.report, { steps: isDue ? part.steps : [], lockouts }, false);
-    session.command.logOf(news.resourceUrn)?.foresee(part.steps);
+    session.command.logOf(news.resourceUrn)?.predict(part.steps);
     return {
       plan: isDue ? plan : [],
       ...found,

@@ -37,7 +37,7 @@ export class UpdateLog {
     private readonly now: () => number = () => performance.now(),
   ) {}
 
-  foresee(steps: PlanStep[], lockouts: Findings["lockouts"] = []): void {
+  predict(steps: PlanStep[], lockouts: Findings["lockouts"] = []): void {
     this.planned = steps;
     this.cutOff = lockouts.find(({ kind }) => kind === "scheme")?.summary;
   }

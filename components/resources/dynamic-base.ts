@@ -40,7 +40,7 @@ export class EtcdDynamicResource extends pulumi.CustomResource {
 }
 
 /** The first resource of a component. */
-export class Gatekeeper extends EtcdDynamicResource {
+export class FirstResource extends EtcdDynamicResource {
   private cleared: Promise<ExistingObjects> | undefined;
 
   /** The objects to import. It fails the program if Pulumi must not plan the component's objects. */

@@ -13,7 +13,7 @@ import type { FormerRoute, ProviderRef } from "../providers";
 import type { Condition, LastOperation, Member, NearOutages, WorkloadChange } from "../state/outputs";
 import { renamedText } from "../state/renamed";
 import type { RolloutSpec } from "../state/rollout-spec";
-import { type DynamicOptions, EtcdDynamicResource, Gatekeeper } from "./dynamic-base";
+import { type DynamicOptions, EtcdDynamicResource, FirstResource } from "./dynamic-base";
 import { ifPresent, knownOf } from "./known";
 import { aboutProgram } from "./other-resources";
 import { findOwner } from "./own-state";
@@ -46,7 +46,7 @@ export interface IdentityArgs {
 }
 
 /** The owner of a cluster: an ID in the stack's state. */
-export class Identity extends Gatekeeper {
+export class Identity extends FirstResource {
   constructor(name: string, args: IdentityArgs, opts: DynamicOptions) {
     // The provider replaces it. Where none runs, as with Pulumi's mocks, the output would be unknown.
     const liveness = args.place && "read";
@@ -299,7 +299,7 @@ export interface IssuerSecretArgs extends CertificateSecretArgs {
 }
 
 /** The Secret with the key of an issuer's CA. It is deleted after the issuer. */
-export class IssuerSecret extends Gatekeeper {
+export class IssuerSecret extends FirstResource {
   constructor(name: string, args: IssuerSecretArgs, opts: DynamicOptions) {
     const found = { stop: undefined, existing: undefined, recorded: recordedObjects() };
     super("issuerSecret", "IssuerSecret", name, { ...args, ...found }, opts);

@@ -1,6 +1,6 @@
 import { claimTemplateMetadata, type EtcdSpec, type OperationKind, type TlsSpec } from "../../config";
 import { holdsServer, PLAIN, stageOf, withHeldServer } from "../../manifests";
-import { type Claim, sharedManagers } from "../checks";
+import { type OwnerClaim, sharedManagers } from "../checks";
 import {
   type Cluster,
   contains,
@@ -25,7 +25,7 @@ import { revisionOf, type Trust } from "../x509";
 /**
  * The update that the user requested, and the stack that owns the cluster. Two programs must not change one cluster.
  */
-export interface UpdateRequest extends Claim {
+export interface UpdateRequest extends OwnerClaim {
   spec: EtcdSpec;
   /**
    * The cluster's own CA, PEM. Absent with other certificate sources, and in a preview as long as it does not exist.
@@ -61,7 +61,7 @@ export interface UpdateRequest extends Claim {
 }
 
 /** The cluster between two actions. */
-export interface State<P extends Ports = Ports> extends Foreseen {
+export interface State<P extends Ports = Ports> extends Predicted {
   /** Its `cluster` restarts members with the etcd release that they run; only `rollToConfig` changes the release. */
   observation: Observation<P>;
   /** What the trust bundle holds, or held before somebody deleted it; absent if there is none. */
@@ -71,7 +71,7 @@ export interface State<P extends Ports = Ports> extends Foreseen {
 }
 
 /** Only in a preview: where the plan so far has overtaken what the live cluster answers. */
-interface Foreseen {
+interface Predicted {
   /** The ordinals of members whose volumes are made anew. */
   newVolumes?: number[];
   /** The ordinals of members whose volumes have grown. */

@@ -1,7 +1,7 @@
 import type { ExitCause, ProgramExit } from "../ports";
 
 /** Log levels that say why etcd ended. */
-const GRAVE = new Set(["fatal", "panic", "error"]);
+const ERROR_LEVELS = new Set(["fatal", "panic", "error"]);
 
 /**
  * Why a container ended, from its termination message. The message is the end of the container's log: etcd's last error
@@ -26,21 +26,21 @@ const LONGEST_LINE = 300;
 
 /** etcd logs some of the reasons for which it exits as warnings. */
 function lastWords(line: string): string | undefined {
-  return /^\{|\}$/.test(line) ? graveLine(line.replace('"level":"warn"', '"level":"fatal"')) : line.trim();
+  return /^\{|\}$/.test(line) ? errorLine(line.replace('"level":"warn"', '"level":"fatal"')) : line.trim();
 }
 
 /** The last error in the end of etcd's log; undefined if there is none. */
 export function lastError(log: string): string | undefined {
-  return log.trim().split("\n").map(graveLine).findLast(Boolean);
+  return log.trim().split("\n").map(errorLine).findLast(Boolean);
 }
 
-function graveLine(line: string): string | undefined {
+function errorLine(line: string): string | undefined {
   // Go prints the first of these before the stack; etcd's own log line about the panic may be cut off. systemd logs the
   // second if it cannot start etcd at all.
   if (/^(panic|fatal error): |^\S+\.service: Failed /.test(line)) return line;
   try {
     const { level, msg, error } = JSON.parse(line) as { level?: string; msg?: string; error?: string };
-    return GRAVE.has(level ?? "") ? [msg, error].filter(Boolean).join(": ") : undefined;
+    return ERROR_LEVELS.has(level ?? "") ? [msg, error].filter(Boolean).join(": ") : undefined;
   } catch {
     // Some lines are not from etcd's log, and the first line may be cut off.
     return undefined;

@@ -13,7 +13,7 @@ import {
 } from "./workloads";
 
 /** What the update does to the CAs that applications depend on. */
-export interface Stakes {
+export interface CaChanges {
   /** The CAs that stay, PEM. */
   settled: string;
   /** Whether members go on to a server certificate of another CA, or clients to another certificate of the same CA. */
@@ -25,11 +25,11 @@ export interface Stakes {
 }
 
 /** `isReissued`: only in a preview, whether the Secret of the spec is yet to get its server certificate. */
-export async function readStakes(
+export async function readCaChanges(
   { cluster, liveTls }: KubeObservation,
   { bundle, settled }: { bundle: string; settled: string },
   isReissued = false,
-): Promise<Stakes> {
+): Promise<CaChanges> {
   const { spec } = cluster;
   const [served = "", coming = ""] = await Promise.all(
     [liveTls ?? spec.tls, spec.tls].map(
@@ -60,20 +60,20 @@ export interface Restart {
 export async function findRestart(
   cluster: KubeCluster,
   application: Application,
-  stakes: Stakes,
+  caChanges: CaChanges,
   getsNewFiles = false,
 ): Promise<Restart | undefined> {
   if (!readsOurFiles(application)) return undefined;
   const { spec } = cluster;
-  const files = await readFiles(cluster, application, stakes.settled);
-  const outdated = getsNewFiles ? application.pods : outdatedPods(spec, application.pods, files, stakes.changesCa);
+  const files = await readFiles(cluster, application, caChanges.settled);
+  const outdated = getsNewFiles ? application.pods : outdatedPods(spec, application.pods, files, caChanges.changesCa);
   const stamp = stampOf(spec, application.object.spec.template.metadata?.annotations);
   const isBegun = !getsNewFiles && isStampOf(stamp, files);
   const stuck = whyNotRolling(application) ?? notRolledOut(application);
   // With the strategy Recreate, or a single pod of a StatefulSet, no old pod is left while the new ones fail.
-  const isAwaited = stakes.changesCa && isBegun && notRolledOut(application) !== undefined;
+  const isAwaited = caChanges.changesCa && isBegun && notRolledOut(application) !== undefined;
   if (outdated.length === 0 && !isAwaited) return undefined;
-  const isAtRisk = endangered(outdated, stakes).length > 0;
+  const isAtRisk = endangered(outdated, caChanges).length > 0;
   // A pause cuts nobody off. It is the time to restart a workload by hand, or to bring it a fix that waits for this update.
   const isLeftToPeople = whyNotRolling(application) !== undefined || (isBegun && stuck !== undefined);
   const isVital = spec.tls?.pauseCAChange ? isAtRisk && !isLeftToPeople : isAtRisk || isAwaited;
@@ -83,7 +83,7 @@ export async function findRestart(
 /** Those of the outdated pods that may lose their access. */
 export function endangered(
   outdated: ApplicationPod[],
-  { changesCa, drops, revertsSince = 0 }: Stakes,
+  { changesCa, drops, revertsSince = 0 }: CaChanges,
 ): ApplicationPod[] {
   if (!changesCa && !drops) return [];
   return outdated.filter(({ starts }) => starts.length === 0 || !(Math.max(...starts) <= revertsSince));

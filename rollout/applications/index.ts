@@ -1,8 +1,8 @@
 export { caFileOf, lackingCas, withCas } from "./ca-file";
-export { findRestart, isActedOn, type Restart, readStakes, type Stakes } from "./due";
+export { type CaChanges, findRestart, isActedOn, type Restart, readCaChanges } from "./due";
 export { readLoaded } from "./expiry";
 export { stampOf } from "./loaded";
-export { findObstacles, type Obstacle, PAUSE_KEY } from "./problems";
+export { type ApplicationProblem, findApplicationProblems, PAUSE_KEY } from "./problems";
 export { isFinished, type PodSpec, type References, referencesOf } from "./references";
 export { restartApplication, restartStep } from "./restart";
 export { restartToSignIn } from "./sign-in";

@@ -22,7 +22,7 @@ import {
 } from "./workloads";
 
 /** Something wrong with an entry of `tls.clients[].restart`. */
-export interface Obstacle {
+export interface ApplicationProblem {
   problem: CodedProblem;
   /** Whether completing a change of the CA would cut the application off. */
   cutsOff: boolean;
@@ -32,14 +32,17 @@ export interface Obstacle {
 
 export const PAUSE_KEY = "etcd:tls.pauseCAChange";
 
-export async function findObstacles(cluster: KubeCluster, previous: EtcdSpec | undefined): Promise<Obstacle[]> {
+export async function findApplicationProblems(
+  cluster: KubeCluster,
+  previous: EtcdSpec | undefined,
+): Promise<ApplicationProblem[]> {
   const { spec } = cluster;
   const declared = declaredWorkloads(spec);
   if (declared.length === 0) return [];
   const [applications, pods] = await Promise.all([readApplications(cluster), readPods(cluster)]);
   return declared.flatMap((entry) => {
     const application = applications.find(({ ref }) => ref === entry.ref);
-    const found = application ? obstacleOf(application, spec, previous) : absent(entry, spec, pods);
+    const found = application ? problemOf(application, spec, previous) : absent(entry, spec, pods);
     if (!found) return [];
     const { rule, fix, cutsOff = false } = found;
     return {
@@ -67,7 +70,7 @@ function absent({ ref, alias }: Declared, spec: EtcdSpec, pods: KubeObject[]): F
   return { rule, fix: `Did you mean \`${workloadOf(user)}\`, which uses Secret ${secretName}?`, cutsOff: true };
 }
 
-function obstacleOf(application: Application, spec: EtcdSpec, previous: EtcdSpec | undefined): Found | undefined {
+function problemOf(application: Application, spec: EtcdSpec, previous: EtcdSpec | undefined): Found | undefined {
   const { alias, secrets } = application;
   const { secretName } = certificateOf(spec.tls, alias)!;
   const before = certificateOf(previous?.tls, alias)?.secretName;

@@ -2,7 +2,7 @@ import { leafPath } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { FatalError, type KubeCluster, overdue } from "../cluster";
 import type { PlanStep } from "../plan";
-import { endangered, type Restart, type Stakes } from "./due";
+import { type CaChanges, endangered, type Restart } from "./due";
 import { Evictions } from "./evictions";
 import { outdatedPods, stampName, stampText } from "./loaded";
 import { PAUSE_KEY } from "./problems";
@@ -14,7 +14,7 @@ export function restartStep({ application }: { application: Declared }): PlanSte
 }
 
 /** Has the workload's controller replace its pods, as `kubectl rollout restart` does, and waits for that. */
-export async function restartApplication(cluster: KubeCluster, restart: Restart, stakes: Stakes): Promise<void> {
+export async function restartApplication(cluster: KubeCluster, restart: Restart, caChanges: CaChanges): Promise<void> {
   const { spec } = cluster;
   const { application, files } = restart;
   const stamp = { [stampName(spec)]: stampText(files.stamp) };
@@ -23,21 +23,21 @@ export async function restartApplication(cluster: KubeCluster, restart: Restart,
     await awaitNewPods(cluster, application, {
       gets: "its new certificates",
       has: "the old files",
-      outdated: (pods) => outdatedPods(spec, pods, files, stakes.changesCa),
+      outdated: (pods) => outdatedPods(spec, pods, files, caChanges.changesCa),
     });
   } catch (error) {
     const { message } = overdue(error);
-    if (!(await canGoOn(cluster, restart, stakes)))
+    if (!(await canGoOn(cluster, restart, caChanges)))
       throw new FatalError("ETCD_CLIENT_RESTART_FAILED", `${message}. ${wayOn(cluster, restart)}`);
     cluster.ports.report.warn?.(`${message}. Its last rollout had not finished either, so the update goes on`);
   }
 }
 
 /** An application that was failing already stops only an update that would cut it off. */
-async function canGoOn(cluster: KubeCluster, restart: Restart, stakes: Stakes): Promise<boolean> {
-  if (stakes.changesCa || restart.stuck === undefined) return false;
+async function canGoOn(cluster: KubeCluster, restart: Restart, caChanges: CaChanges): Promise<boolean> {
+  if (caChanges.changesCa || restart.stuck === undefined) return false;
   const [application] = await readApplications(cluster, [restart.application]);
-  return endangered(outdatedPods(cluster.spec, application?.pods ?? [], restart.files, false), stakes).length === 0;
+  return endangered(outdatedPods(cluster.spec, application?.pods ?? [], restart.files, false), caChanges).length === 0;
 }
 
 /** Under a field manager of its own, so that the tool that maintains the workload neither sees a difference nor removes it. */

@@ -5,7 +5,7 @@ import { type PodSpec, type References, referencesOf } from "./references";
 type Container = core.v1.Container;
 type Values = Record<string, string>;
 
-export interface Surroundings {
+export interface ApplicationContext {
   namespace: string;
   /** The data of the pod's ConfigMaps, by their names. */
   configMaps: Map<string, Values>;
@@ -21,7 +21,7 @@ const VARIABLE = /\$\((\w+)\)|\$\{(\w+)(?::?-([^}]*))?\}|\$(\w+)|\{\d[\d.,]*\}/g
 const IN_SECRET = "unseen";
 
 /** What each container of a pod is told, apart from what is in Secrets or in its image. */
-export function settingsOf(pod: PodSpec, surroundings: Surroundings): Settings[] {
+export function settingsOf(pod: PodSpec, surroundings: ApplicationContext): Settings[] {
   const { containers = [], initContainers = [], volumes = [] } = pod;
   const all = [...initContainers, ...containers];
   const referencesFor = (container: Container): References => {
@@ -50,7 +50,7 @@ export function settingsOf(pod: PodSpec, surroundings: Surroundings): Settings[]
 
 function variablesOf(
   { envFrom = [], env = [] }: Container,
-  { namespace, configMaps, inherited }: Surroundings,
+  { namespace, configMaps, inherited }: ApplicationContext,
 ): Values {
   const values: Values = {};
   for (const { configMapRef, prefix = "" } of envFrom)

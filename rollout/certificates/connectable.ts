@@ -7,8 +7,8 @@ import {
   hasRootOf,
   inOneLine,
   MAX_CA_NAMES_BYTES,
-  namesakesIn,
   oversizedCaNames,
+  sameSubjectCas,
   union,
 } from "../x509";
 
@@ -70,7 +70,7 @@ async function handshakeProblems(
   if (!fault) return [];
   if (fault.of === "server" && server && isNamedAfterIssuer(server.material)) return [namedAfterIssuer(server)];
   const { path, material } = (leaves[fault.of] ?? server ?? client)!;
-  const [namesake] = fault.of === "server" ? namesakesIn(caBundle, material.certificate) : [];
+  const [namesake] = fault.of === "server" ? sameSubjectCas(caBundle, material.certificate) : [];
   const rule = `the update could not connect to the members, because OpenSSL refuses the ${fault.of} certificate${which}: ${fault.why}`;
   const fix = namesake
     ? `Two CAs have the subject ${inOneLine(namesake.subject)}, and no key identifier tells them apart. Use a CA with another subject, at least for one update in between`

@@ -1,10 +1,10 @@
 export { type ComingLeaves, connectionProblems, rootWarnings, type TrustChange } from "./connectable";
 export {
+  assertCertificates,
   awaitCertificate,
   awaitCertificates,
   checkMaterial,
   checkNames,
-  demandCertificates,
   issueDeadlineMs,
   purposesIn,
 } from "./issued";

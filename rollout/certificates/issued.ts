@@ -38,7 +38,7 @@ export async function awaitCertificates(
  * Checks the certificates that cert-manager does not issue before members are restarted: each must exist, and its CA
  * must stay trusted. Somebody may have changed one of the `tls.secrets` since the trust bundle was widened.
  */
-export async function demandCertificates(cluster: KubeCluster, settled: string | undefined): Promise<void> {
+export async function assertCertificates(cluster: KubeCluster, settled: string | undefined): Promise<void> {
   const { ports, spec } = cluster;
   const bundle = settled ?? (await readBundle(cluster)) ?? "";
   for (const certificate of ownCertificates(spec.tls)) {

@@ -19,7 +19,7 @@ import { jwtProblems } from "./jwt";
  * a change of TLS. Only such a user may read the members' status, move the leadership and register peer URLs. If the
  * cluster does not answer, this does not throw.
  */
-export async function demandAuthentication(cluster: Cluster, pods: LivePod[]): Promise<void> {
+export async function assertAuthentication(cluster: Cluster, pods: LivePod[]): Promise<void> {
   const { spec } = cluster;
   if (spec.auth && isOnKubernetes(cluster)) {
     await readUser(cluster.ports, spec.namespace, spec.auth);

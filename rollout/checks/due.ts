@@ -1,5 +1,5 @@
 import { certificatesOf, endOf } from "../x509";
-import { type Horizon, holdsUntil, type LeafTerm, moment, trustExpiryNote } from "./horizon";
+import { holdsUntil, type LeafTerm, moment, type TrustExpiry, trustExpiryNote } from "./trust-expiry";
 
 /* The last line of an update: when the next one is due. */
 
@@ -14,7 +14,7 @@ export function dueSentence(leaves: LeafTerm[], now: number): string | undefined
   return [horizon && deadline(horizon, now), more].filter(Boolean).join(" ") || undefined;
 }
 
-function deadline({ at, from = 0 }: Horizon, now: number): string {
+function deadline({ at, from = 0 }: TrustExpiry, now: number): string {
   if (at <= now) return "The next update is due now, and its preview says why.";
   return `The next update is due ${from > now ? `between ${moment(from)} and` : "before"} ${moment(at)}.`;
 }

@@ -13,7 +13,7 @@ const OURS = { manager: FIELD_MANAGER, operation: "Apply" } as const;
 const CREATOR = /^pulumi-(resource-)?kubernetes/;
 
 /** Pulumi takes the fields of these managers in every update of an object, and so removes what they have added. */
-export const DISPOSSESSED = /^(kubectl|before-first-apply)/;
+export const REPLACEABLE_MANAGERS = /^(kubectl|before-first-apply)/;
 
 /** A name for such fields that Pulumi leaves alone. */
 export const KEPT = { manager: "pulumi-etcd-from-kubectl", operation: "Update" } as const;
@@ -91,7 +91,7 @@ export function reclaimed(object: KubeObject): ManagedFields[] {
  */
 export function sharedManagers(workload: KubeObject): ManagedFields[] | undefined {
   const added = (entry: ManagedFields): boolean =>
-    DISPOSSESSED.test(entry.manager) && at(entry.fieldsV1, ...TEMPLATE) !== undefined && !hasCopied(entry);
+    REPLACEABLE_MANAGERS.test(entry.manager) && at(entry.fieldsV1, ...TEMPLATE) !== undefined && !hasCopied(entry);
   const present = managersOf(workload);
   let entries = present;
   if (entries.some(added)) entries = handOver(workload, entries, added, KEPT, [TEMPLATE]);

@@ -12,10 +12,12 @@ export function handOver(
   object: KubeObject,
   entries: ManagedFields[],
   givers: (entry: ManagedFields) => boolean,
-  heir: Pick<ManagedFields, "manager" | "operation">,
+  successor: Pick<ManagedFields, "manager" | "operation">,
   paths: string[][],
 ): ManagedFields[] {
-  const present = entries.find(({ manager, operation }) => manager === heir.manager && operation === heir.operation);
+  const present = entries.find(
+    ({ manager, operation }) => manager === successor.manager && operation === successor.operation,
+  );
   const fieldsV1 = structuredClone(present?.fieldsV1 ?? {});
   const others = entries
     .filter((entry) => entry !== present)
@@ -25,7 +27,7 @@ export function handOver(
       for (const path of paths) move(left, fieldsV1, path);
       return { ...entry, fieldsV1: left };
     });
-  return [{ ...heir, apiVersion: object.apiVersion, fieldsType: "FieldsV1", fieldsV1 }, ...others];
+  return [{ ...successor, apiVersion: object.apiVersion, fieldsType: "FieldsV1", fieldsV1 }, ...others];
 }
 
 function move(from: FieldSet, to: FieldSet, path: string[]): void {

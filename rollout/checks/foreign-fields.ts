@@ -3,7 +3,7 @@ import { fullName, type KubeObject } from "../../manifests";
 import { managersOf } from "../cluster";
 import { expected, type FieldSet, type KubePorts, type ManagedFields, tolerate } from "../ports";
 import type { RecordedObjects } from "./existing-objects";
-import { DISPOSSESSED, hasCopied, KEPT } from "./field-owners";
+import { hasCopied, KEPT, REPLACEABLE_MANAGERS } from "./field-owners";
 import { handOver } from "./field-sets";
 
 /**
@@ -18,7 +18,7 @@ const CREATOR = { manager: "pulumi-kubernetes", operation: "Update" } as const;
 const NOTES = /^f:pulumi(\.com|-etcd)\//;
 
 /** Fields of `spec` that Kubernetes does not accept beside one that we set. */
-const RIVALS = ["f:minAvailable", "f:renewBeforePercentage"];
+const ALTERNATIVE_FIELDS = ["f:minAvailable", "f:renewBeforePercentage"];
 
 const ATTEMPTS = 5;
 const PAUSE_MS = 100;
@@ -61,11 +61,12 @@ export function keepingManagers(
   written: string[] = [],
 ): ManagedFields[] | undefined {
   const present = managersOf(live);
-  const isTaken = ({ manager, subresource }: ManagedFields): boolean => DISPOSSESSED.test(manager) && !subresource;
+  const isTaken = ({ manager, subresource }: ManagedFields): boolean =>
+    REPLACEABLE_MANAGERS.test(manager) && !subresource;
   const isKept = ({ manager }: ManagedFields): boolean => manager === KEPT.manager;
   let entries = present;
-  const move = (giver: (entry: ManagedFields) => boolean, heir: Heir, paths: string[][]): void => {
-    if (paths.length > 0) entries = handOver(live, entries, giver, heir, paths);
+  const move = (giver: (entry: ManagedFields) => boolean, successor: NextManager, paths: string[][]): void => {
+    if (paths.length > 0) entries = handOver(live, entries, giver, successor, paths);
   };
   for (const entry of present.filter(isTaken)) {
     // In a copy of our object, as from a restore, keys that the config has dropped since are still ours.
@@ -81,7 +82,7 @@ export function keepingManagers(
   return entries === present ? undefined : entries.filter(({ fieldsV1 }) => Object.keys(fieldsV1).length > 0);
 }
 
-type Heir = Pick<ManagedFields, "manager" | "operation">;
+type NextManager = Pick<ManagedFields, "manager" | "operation">;
 
 function leavesOf(fields: FieldSet): string[][] {
   return Object.entries(fields).flatMap(([key, inner]) =>
@@ -97,7 +98,8 @@ const OF_WORKLOAD =
 function isForeign(path: string[], wanted: KubeObject): boolean {
   const [part, field = "", key = ""] = path;
   if (part === "f:metadata" && field === "f:annotations" && NOTES.test(key)) return false;
-  if (part === "f:spec" && (RIVALS.includes(field) || (!wanted.spec && OF_WORKLOAD.test(field)))) return false;
+  if (part === "f:spec" && (ALTERNATIVE_FIELDS.includes(field) || (!wanted.spec && OF_WORKLOAD.test(field))))
+    return false;
   return !isSet(path, wanted);
 }
 

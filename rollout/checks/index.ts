@@ -1,8 +1,7 @@
-export { demandAuthentication, denialProblems } from "./authentication";
+export { assertAuthentication, denialProblems } from "./authentication";
 export { backupNote, lastBackup } from "./backup";
 export { copyProblems, lowerQuotaProblems } from "./capacity";
 export { clockSkew, lateClockProblem } from "./clock-skew";
-export { comingHorizon } from "./coming-horizon";
 export { deletedObjects, supportingObjectsOf } from "./deleted-objects";
 export { dueOnHosts, dueSentence } from "./due";
 export {
@@ -15,15 +14,6 @@ export {
 export { explainFailure } from "./explain";
 export { otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
 export { keepForeignFields } from "./foreign-fields";
-export {
-  formerCertificateNotes,
-  holdsUntil,
-  type LeafTerm,
-  trustExpiryNote,
-  unrenewedNote,
-  WARN_MS,
-  withCopies,
-} from "./horizon";
 export { nearOutages } from "./near-outages";
 export { deniedConnections } from "./network-policies";
 export {
@@ -34,25 +24,26 @@ export {
   ownIssuerProblems,
 } from "./own-issuer";
 export {
-  type Claim,
+  assertOwner,
+  assertOwnNamespace,
   checkOwnership,
   claimCluster,
-  demandOwner,
-  demandOwnNamespace,
   ForeignOwner,
   isHandedOver,
   isOurs,
+  type OwnerClaim,
   refuseForeign,
 } from "./ownership";
 export { placementWarnings } from "./placement";
 export { checkFormerPolicy, checkPolicy, readPolicy } from "./placement-policy";
 export { checkPodObjects } from "./pod-objects";
 export { admittedMemberPod, tryPods } from "./pods";
+export { predictTrustExpiry } from "./predicted-trust-expiry";
 export { awaitPrerequisites, checkPrerequisites, isNeededLater, missingPrerequisites } from "./prerequisites";
 export { checkReplacement } from "./replacement";
 export {
-  demandRights,
-  demandSecretRights,
+  assertPermissions,
+  assertSecretPermissions,
   mayOnlyRead,
   missingRightsProblem,
   otherClassProblems,
@@ -60,5 +51,14 @@ export {
 } from "./rights";
 export { checkRestoreSource } from "./snapshot-place";
 export { spreadNotes } from "./spread";
-export { deletedWorkloadNote, demandRightContext, findTraces, isGone, wrongContextProblem } from "./traces";
-export { readableLifetimes, readCertificateLifetimes, trustOutputs } from "./trust-horizon";
+export { assertCorrectContext, deletedWorkloadNote, findTraces, isGone, wrongContextProblem } from "./traces";
+export {
+  formerCertificateNotes,
+  holdsUntil,
+  type LeafTerm,
+  trustExpiryNote,
+  unrenewedNote,
+  WARN_MS,
+  withCopies,
+} from "./trust-expiry";
+export { readableLifetimes, readCertificateLifetimes, trustOutputs } from "./trust-outputs";

@@ -1,5 +1,5 @@
 import { certificateSource, type EtcdSpec, heldSecretName, leafPath } from "../../config";
-import { type LeafTerm, moment, TOO_SHORT_MS, WARN_MS } from "./horizon";
+import { type LeafTerm, moment, TOO_SHORT_MS, WARN_MS } from "./trust-expiry";
 
 /** A daily job gets no second chance within this time. */
 const LAST_CHANCE_MS = 2 * 86_400_000;

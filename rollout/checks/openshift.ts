@@ -1,7 +1,7 @@
 import { type CodedProblem, codedProblem } from "../../config";
 import { DEFAULT_USER, type KubeObject, podSecurity } from "../../manifests";
 import type { KubeCluster } from "../cluster";
-import type { Objection } from "../ports";
+import type { ApiRejection } from "../ports";
 
 /** OpenShift assigns these from the namespace's range, unless a pod may use another SCC than `restricted-v2`. */
 const IDS = ["runAsUser", "fsGroup"] as const;
@@ -13,7 +13,10 @@ export const OPENSHIFT_ADVICE =
   "Set runAsUser, runAsGroup and fsGroup to null in etcd:pod.securityContext, or first let the pods' ServiceAccount use the SCC nonroot-v2: see docs/namespaces.md (OpenShift)";
 
 /** `refusal`: that of a member's pod in a dry run. */
-export async function openShiftProblems(cluster: KubeCluster, refusal: Objection | undefined): Promise<CodedProblem[]> {
+export async function openShiftProblems(
+  cluster: KubeCluster,
+  refusal: ApiRejection | undefined,
+): Promise<CodedProblem[]> {
   if (refusal?.rule !== "openshift-scc" || (await runsWithSameIds(cluster))) return [];
   const rule = `OpenShift would refuse the members' pods: ${refusal.text}`;
   return [

@@ -4,7 +4,7 @@ import { isBeingDeleted, isMigrated, type KubeCluster, Refusal, refuse } from ".
 import type { KubePorts, LiveWorkload, WorkloadPlace } from "../ports";
 
 /** The stack that claims to own a cluster. */
-export interface Claim {
+export interface OwnerClaim {
   /**
    * Owner, as in the workload's annotation: organization, project and stack for people, a space, and the id from the
    * stack's state. Only the id counts. If a stack or project is renamed or its state is moved, the owner stays the
@@ -30,14 +30,14 @@ export class ForeignOwner extends Refusal {
 const idOf = (owner: string) => owner.split(" ")[1];
 const stackOf = (owner: string) => owner.split(" ")[0]!;
 
-export function isOurs(live: string, { owner, formerOwner }: Claim): boolean {
+export function isOurs(live: string, { owner, formerOwner }: OwnerClaim): boolean {
   const id = idOf(live);
   if (id !== undefined) return id === idOf(owner) || live === formerOwner;
   // A release without ids has written the annotation.
   return live === formerOwner || live === stackOf(owner);
 }
 
-export function isHandedOver(live: string, { adopt }: Claim): boolean {
+export function isHandedOver(live: string, { adopt }: OwnerClaim): boolean {
   return adopt !== undefined && (adopt === live || adopt === idOf(live));
 }
 
@@ -46,7 +46,11 @@ export function isHandedOver(live: string, { adopt }: Claim): boolean {
  * Returns the step that takes the cluster over from another stack; undefined if this stack owns it, or if it does not
  * exist yet. Throws `Refusal`.
  */
-export async function claimCluster(ports: KubePorts, place: WorkloadPlace, claim: Claim): Promise<string | undefined> {
+export async function claimCluster(
+  ports: KubePorts,
+  place: WorkloadPlace,
+  claim: OwnerClaim,
+): Promise<string | undefined> {
   const live = await ports.kube.workload(place as EtcdSpec);
   const owner = live?.annotations[OWNER];
   // If the annotation is missing, the checks of the walk explain the reason.
@@ -57,7 +61,7 @@ export async function claimCluster(ports: KubePorts, place: WorkloadPlace, claim
 }
 
 /** Throws `Refusal` if a workload that is not in the stack's state belongs to no stack. */
-export function demandOwner(place: WorkloadPlace, claim: Claim, live: LiveWorkload | undefined): void {
+export function assertOwner(place: WorkloadPlace, claim: OwnerClaim, live: LiveWorkload | undefined): void {
   if (live && !isBeingDeleted(live) && live.annotations[OWNER] === undefined)
     refuse([foreign(place, claim, live, undefined)]);
 }
@@ -67,7 +71,7 @@ export function demandOwner(place: WorkloadPlace, claim: Claim, live: LiveWorklo
  * over, with everything in it. A namespace that an earlier stack of this cluster created may be used again: `pulumi
  * destroy` keeps it, with the volumes.
  */
-export async function demandOwnNamespace(ports: KubePorts, { namespace, name }: WorkloadPlace): Promise<void> {
+export async function assertOwnNamespace(ports: KubePorts, { namespace, name }: WorkloadPlace): Promise<void> {
   const live = await ports.kube.get("v1", "Namespace", undefined, namespace);
   const { "app.kubernetes.io/managed-by": by, "app.kubernetes.io/instance": instance } = live?.metadata.labels ?? {};
   if (!live || (by === "pulumi-etcd" && instance === name)) return;
@@ -86,7 +90,12 @@ export async function demandOwnNamespace(ports: KubePorts, { namespace, name }: 
  * Problems if this stack does not own the existing workload, or if it knows neither the cluster nor its number of
  * members.
  */
-export function checkOwnership(spec: EtcdSpec, claim: Claim, live: LiveWorkload, previous?: EtcdSpec): CodedProblem[] {
+export function checkOwnership(
+  spec: EtcdSpec,
+  claim: OwnerClaim,
+  live: LiveWorkload,
+  previous?: EtcdSpec,
+): CodedProblem[] {
   const owner = live.annotations[OWNER];
   const problems: CodedProblem[] = [];
   if (owner === undefined && previous) problems.push(recreatedByOthers(spec, live));
@@ -111,7 +120,12 @@ function mayBeRestoring(spec: EtcdSpec, { replicas }: LiveWorkload): boolean {
   return replicas === 0 || (dataSource(spec) !== undefined && replicas < spec.replicas);
 }
 
-function foreign(spec: WorkloadPlace, claim: Claim, { kind }: LiveWorkload, owner: string | undefined): CodedProblem {
+function foreign(
+  spec: WorkloadPlace,
+  claim: OwnerClaim,
+  { kind }: LiveWorkload,
+  owner: string | undefined,
+): CodedProblem {
   const namesake = owner !== undefined && stackOf(owner) === stackOf(claim.owner);
   const belongs = owner ?? "somebody else (it has no owner annotation)";
   const adopt = owner ? `. To take the cluster over, set etcd:adopt to "${idOf(owner) ?? owner}"` : "";
@@ -125,7 +139,7 @@ function foreign(spec: WorkloadPlace, claim: Claim, { kind }: LiveWorkload, owne
 }
 
 /** As `checkOwnership`, for the present workload. Throws `Refusal`. Returns whether there is one. */
-export async function refuseForeign(cluster: KubeCluster, claim: Claim, previous?: EtcdSpec): Promise<boolean> {
+export async function refuseForeign(cluster: KubeCluster, claim: OwnerClaim, previous?: EtcdSpec): Promise<boolean> {
   const workload = await cluster.workload();
   const problems = workload ? checkOwnership(cluster.spec, claim, workload, previous) : [];
   refuse(problems);

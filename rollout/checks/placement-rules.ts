@@ -87,7 +87,7 @@ function movedPods(rule: NodeRule, { spec, isNew, affinities }: PolicyUse): Poli
   if (!isRequired(rule) || staysAllowed(spec, rule)) return undefined;
   if (affinities.every((each) => isConfined(each, rule.topologyKey, domain))) return undefined;
   return {
-    rule: `it requires ${demandOf(rule)}, which the members were not started with. One whose volume is elsewhere stays Pending at its next restart`,
+    rule: `it requires ${requirementOf(rule)}, which the members were not started with. One whose volume is elsewhere stays Pending at its next restart`,
     fix: `${SPREAD_INSTEAD}, and see docs/zones.md (Move a member)`,
     refuses: isNew,
   };
@@ -97,7 +97,7 @@ function movedPods(rule: NodeRule, { spec, isNew, affinities }: PolicyUse): Poli
 function strayVolume(rule: NodeRule, { spec, restores }: PolicyUse): PolicyFault | undefined {
   if (!restores || !isRequired(rule) || staysAllowed(spec, rule)) return undefined;
   return {
-    rule: `it requires ${demandOf(rule)}, but not of the Jobs that restore the data. They could make the first volume where no member may run`,
+    rule: `it requires ${requirementOf(rule)}, but not of the Jobs that restore the data. They could make the first volume where no member may run`,
     fix: "Require the same in etcd:pod.nodeSelector or etcd:pod.affinity.nodeAffinity, in this update",
     refuses: true,
   };
@@ -130,6 +130,6 @@ function isRequired({ whenUnsatisfiable = "DoNotSchedule" }: NodeRule): boolean 
   return whenUnsatisfiable === "DoNotSchedule";
 }
 
-function demandOf({ topologyKey, domains }: NodeRule): string {
+function requirementOf({ topologyKey, domains }: NodeRule): string {
   return `${topologyKey} in (${domains[0]?.values.join(", ") ?? ""})`;
 }

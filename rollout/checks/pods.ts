@@ -9,7 +9,7 @@ import {
 } from "../../manifests";
 import { type KubeCluster, withTemplateStorage } from "../cluster";
 import { claimName } from "../data";
-import { type LiveWorkload, type Objection, tolerate } from "../ports";
+import { type ApiRejection, type LiveWorkload, tolerate } from "../ports";
 import {
   type Answer,
   checkOf,
@@ -45,9 +45,9 @@ interface Template extends PodTemplate {
 
 /**
  * The rules of ResourceQuota, LimitRange and Pod Security, which judge a pod the same whoever creates it. Other policies
- * stop only an update that would stop a member: see `findHindrances`.
+ * stop only an update that would stop a member: see `findRestartProblems`.
  */
-const CERTAIN: Objection["rule"][] = ["compute-quota", "other-quota", "minimum", "limits", "pod-security"];
+const CERTAIN: ApiRejection["rule"][] = ["compute-quota", "other-quota", "minimum", "limits", "pod-security"];
 
 /** Returns warnings. Throws `Refusal` if a member would not get its pod. */
 export async function tryPods(
@@ -100,7 +100,7 @@ function delayProblems({ spec }: KubeCluster, release: number): CodedProblem[] {
   ];
 }
 
-function jobAdvice(refusal: Objection): string {
+function jobAdvice(refusal: ApiRejection): string {
   if (refusal.rule === "openshift-scc") return OPENSHIFT_ADVICE;
   if (!isOverQuota(refusal)) return "Set etcd:jobs, such as etcd:jobs.resources.limits";
   return `Have the quota raised${refusal.rule === "compute-quota" ? ", or lower what it names in etcd:jobs.resources" : ""}`;

@@ -91,7 +91,7 @@ export function missingRightsProblem(namespace: string, missing: Right[]): Coded
 }
 
 /** As `checkRights`. Throws `Refusal`. */
-export async function demandRights(cluster: KubeCluster): Promise<void> {
+export async function assertPermissions(cluster: KubeCluster): Promise<void> {
   refuse(await checkRights(cluster));
 }
 
@@ -108,7 +108,7 @@ function describe(rights: Right[]): string {
 }
 
 /** Throws `Refusal` if the user may not write Secrets. */
-export async function demandSecretRights(cluster: KubeCluster): Promise<void> {
+export async function assertSecretPermissions(cluster: KubeCluster): Promise<void> {
   refuse(await verbProblems(cluster, "secrets", ["create", "patch"]));
 }
 

@@ -6,7 +6,7 @@ import { mayReadNodes, takesMembers, UNREAD } from "../scheduling";
 const ZONE = "topology.kubernetes.io/zone";
 
 /** A node or a zone whose failure would end the quorum. */
-interface Crowd {
+interface FailureDomain {
   place: string;
   members: string[];
   /** How many members each place has. */
@@ -27,8 +27,8 @@ async function findNotes(cluster: KubeCluster, pods: LivePod[]): Promise<string[
   const names = [...new Set(placed.map(({ node }) => node!))];
   const used =
     names.length > 1 ? await Promise.all(names.map((name) => ports.kube.get("v1", "Node", undefined, name))) : [];
-  const onNode = crowdOf(placed, ({ node }) => node);
-  const inZone = crowdOf(placed, ({ node }) => zoneOf(used.find((each) => each?.metadata.name === node)));
+  const onNode = criticalDomainOf(placed, ({ node }) => node);
+  const inZone = criticalDomainOf(placed, ({ node }) => zoneOf(used.find((each) => each?.metadata.name === node)));
   return (await noteOf(cluster, "node", onNode)) ?? (await noteOf(cluster, "zone", inZone)) ?? [];
 }
 
@@ -36,7 +36,7 @@ function zoneOf(node: KubeObject | undefined): string | undefined {
   return node?.metadata.labels?.[ZONE];
 }
 
-function crowdOf(pods: LivePod[], placeOf: (pod: LivePod) => string | undefined): Crowd | undefined {
+function criticalDomainOf(pods: LivePod[], placeOf: (pod: LivePod) => string | undefined): FailureDomain | undefined {
   const counts = new Map<string, number>();
   for (const place of pods.flatMap((pod) => placeOf(pod) ?? [])) counts.set(place, (counts.get(place) ?? 0) + 1);
   const [place] = [...counts].find(([, count]) => 2 * count >= pods.length) ?? [];
@@ -47,10 +47,10 @@ function crowdOf(pods: LivePod[], placeOf: (pod: LivePod) => string | undefined)
 async function noteOf(
   { ports, spec }: KubeCluster,
   kind: "node" | "zone",
-  crowd: Crowd | undefined,
+  failureDomain: FailureDomain | undefined,
 ): Promise<string[] | undefined> {
-  if (!crowd) return undefined;
-  const { place, members, counts } = crowd;
+  if (!failureDomain) return undefined;
+  const { place, members, counts } = failureDomain;
   const full = [...counts].filter(([, count]) => count > members.length - 2).map(([each]) => each);
   const placeOf = (node: KubeObject): string | undefined => (kind === "zone" ? zoneOf(node) : node.metadata.name);
   const hasRoom = (node: KubeObject): boolean =>

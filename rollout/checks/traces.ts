@@ -51,7 +51,7 @@ export async function isGone(cluster: KubeCluster): Promise<boolean> {
 }
 
 /** For a cluster that the state has. It comes first, because in the wrong context every other check advises creating things. */
-export async function demandRightContext(cluster: KubeCluster): Promise<void> {
+export async function assertCorrectContext(cluster: KubeCluster): Promise<void> {
   const gone = await isGone(cluster).catch(tolerate("forbidden"));
   refuse(gone ? wrongContextProblem(cluster.spec, { services: false, volumes: false }) : []);
 }

@@ -17,8 +17,8 @@ import {
   type MemberVersions,
   type PodAddress,
   type Ports,
+  type PublicStatus,
   type SecretMaterial,
-  type Vitals,
 } from "../ports";
 import { withTemplateStorage } from "./claim-template";
 import { readCredentials, secretsShown, tlsOf } from "./credentials";
@@ -26,7 +26,7 @@ import { readUser } from "./etcd-user";
 import { isMigrated, oldPods, withPodNames } from "./migration";
 import { type Platform, platformOf } from "./platform";
 import { Refusal } from "./refusal";
-import { early, type Look, type WaitOptions, waitFor } from "./wait";
+import { early, type Poll, type WaitOptions, waitFor } from "./wait";
 
 /** Deadline of one call to one member, in milliseconds. */
 export const CALL_DEADLINE_MS = 3000;
@@ -88,7 +88,7 @@ export class Cluster<P extends Ports = Ports> {
   wait<T>(
     code: FailureCode,
     what: string,
-    look: Look<T>,
+    look: Poll<T>,
     options: Partial<Pick<WaitOptions, "deadlineMs" | "intervalMs" | "soon" | "explainsItself" | "work" | "only">> = {},
   ): Promise<T> {
     const deadlineMs = this.spec.rollout.stepTimeoutSeconds * 1000;
@@ -233,8 +233,8 @@ export class Cluster<P extends Ports = Ports> {
     return this.ports.etcd.roundTrips(this.podAddress(pod), CALL_DEADLINE_MS);
   }
 
-  vitals(pod: LivePod): Promise<Vitals> {
-    return this.ports.etcd.vitals(this.podAddress(pod), CALL_DEADLINE_MS);
+  publicStatus(pod: LivePod): Promise<PublicStatus> {
+    return this.ports.etcd.publicStatus(this.podAddress(pod), CALL_DEADLINE_MS);
   }
 
   /** The leaf certificate that a member serves on a port, PEM. `shown`: the credentials that the call shows. */

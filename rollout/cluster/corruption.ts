@@ -20,8 +20,8 @@ export interface Corruption {
 /** Asks the pods although they are not ready. Undefined without the alarm, or without a quorum. */
 export async function readCorruption(cluster: Cluster, pods: LivePod[]): Promise<Corruption | undefined> {
   if (pods.some(({ ready }) => ready)) return undefined;
-  const vitals = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(tolerate("no-answer"))));
-  const pod = pods.find((_, index) => vitals[index]?.leads && vitals[index].alarm !== undefined);
+  const publicStatus = await Promise.all(pods.map((pod) => cluster.publicStatus(pod).catch(tolerate("no-answer"))));
+  const pod = pods.find((_, index) => publicStatus[index]?.leads && publicStatus[index].alarm !== undefined);
   if (!pod) return undefined;
   try {
     const { alarms, version } = await cluster.status(pod);
@@ -29,7 +29,7 @@ export async function readCorruption(cluster: Cluster, pods: LivePod[]): Promise
     if (blamed.length === 0) return undefined;
     const address = await cluster.address(pod);
     const members = await cluster.ports.etcd.memberList(address, CALL_DEADLINE_MS);
-    const othersRun = members.every(({ id }) => id === blamed[0] || vitals.some((each) => each?.id === id));
+    const othersRun = members.every(({ id }) => id === blamed[0] || publicStatus.some((each) => each?.id === id));
     const isCertain = blamed.length === 1 && members.length > 2 && blamesByMajority(cluster.spec, version);
     const damaged = isCertain && othersRun ? members.find(({ id }) => id === blamed[0])?.name : undefined;
     return { members, leader: pod.name, blamed, damaged, address };

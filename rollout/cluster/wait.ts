@@ -45,13 +45,13 @@ export interface WaitOptions {
 }
 
 /** Checks whether the awaited state is reached. Returns `done` with the result, or the reason why not yet. */
-export type Look<T> = () => Promise<{ done: T } | string>;
+export type Poll<T> = () => Promise<{ done: T } | string>;
 
 /**
  * Calls `look` until it is done. Throws `DeadlineError` with the last reason when the deadline has passed. A
  * failed call counts as a reason, because its cause may pass. `FatalError` or a programming error ends the wait.
  */
-export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T> {
+export async function waitFor<T>(options: WaitOptions, look: Poll<T>): Promise<T> {
   const { clock, deadlineMs, intervalMs = 250, soon, work } = options;
   const now = (): number => clock.monotonic() - (clock.paused?.() ?? 0);
   const start = now();

@@ -36,9 +36,10 @@ export function watchingMemberProgress(cluster: Cluster, member?: string): { wor
 }
 
 async function workOf(cluster: Cluster, pod: LivePod): Promise<Work | undefined> {
-  const vitals = await cluster.vitals(pod).catch(tolerate("no-answer"));
-  if (vitals?.activity) return { doing: `${pod.name} ${DOING[vitals.activity]}`, longestMs: LONGEST_REPORTED_MS };
+  const publicStatus = await cluster.publicStatus(pod).catch(tolerate("no-answer"));
+  if (publicStatus?.activity)
+    return { doing: `${pod.name} ${DOING[publicStatus.activity]}`, longestMs: LONGEST_REPORTED_MS };
   // etcd opens its ports only after it has read its whole database.
-  if (vitals || !pod.starting) return undefined;
+  if (publicStatus || !pod.starting) return undefined;
   return { doing: `${pod.name} reads its database`, longestMs: timeFor(await dataSize(cluster)) };
 }

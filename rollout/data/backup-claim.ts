@@ -2,7 +2,7 @@ import { backupClaimName, type EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { type KubeCluster, managersOf, waitFor } from "../cluster";
 import type { KubePorts, Named } from "../ports";
-import { type Claim, isUnbound } from "./claim";
+import { isUnbound, type Pvc } from "./claim";
 import { deleteData } from "./deletion";
 
 const KIND = "PersistentVolumeClaim";
@@ -28,7 +28,7 @@ export async function mustRemakeBackupClaim(cluster: KubeCluster): Promise<boole
   return volume.class !== (isAsked ? claim.spec?.storageClassName : undefined);
 }
 
-function readBackupClaim(cluster: KubeCluster): Promise<(KubeObject & Claim) | undefined> {
+function readBackupClaim(cluster: KubeCluster): Promise<(KubeObject & Pvc) | undefined> {
   return cluster.get("v1", KIND, backupClaimName(cluster.spec));
 }
 
@@ -39,7 +39,7 @@ export function deleteUnusedBackupClaim(ports: KubePorts, place: Named): Promise
   const what = `${KIND} ${name} to be deleted`;
   return waitFor({ clock, code: "ETCD_DELETION_BLOCKED", what, deadlineMs: DELETION_MS }, async () => {
     const claim = await kube.get("v1", KIND, place.namespace, name);
-    if (!claim || !isUnbound(claim as Claim)) return { done: undefined };
+    if (!claim || !isUnbound(claim as Pvc)) return { done: undefined };
     return (
       (await deleteData({ reason: "unbound-backup", cluster: { ports, spec: place }, claims: [claim] })) ??
       "it is still there"

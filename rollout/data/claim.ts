@@ -6,7 +6,7 @@ import type { LivePod } from "../ports";
 export { claimName };
 
 /** A PersistentVolumeClaim. */
-export interface Claim {
+export interface Pvc {
   spec?: {
     storageClassName?: string;
     volumeName?: string;
@@ -34,13 +34,13 @@ export function claimNames(spec: EtcdSpec): string[] {
   return Array.from({ length: spec.replicas }, (_, ordinal) => claimName(spec, ordinal));
 }
 
-export function readClaim(cluster: KubeCluster, ordinal: number): Promise<(KubeObject & Claim) | undefined> {
+export function readClaim(cluster: KubeCluster, ordinal: number): Promise<(KubeObject & Pvc) | undefined> {
   return cluster.get("v1", "PersistentVolumeClaim", claimName(cluster.spec, ordinal));
 }
 
 export interface MemberClaim {
   ordinal: number;
-  claim: KubeObject & Claim;
+  claim: KubeObject & Pvc;
 }
 
 /** The claims of all possible members, as far as they exist. */
@@ -60,18 +60,18 @@ export function isLess(size: string | undefined, wanted: string): boolean {
 }
 
 /** Whether a claim asks for more or for less than this size. */
-export function asksOtherSize(claim: Claim | undefined, size: string): boolean {
+export function asksOtherSize(claim: Pvc | undefined, size: string): boolean {
   const asked = claim?.spec?.resources?.requests?.storage ?? size;
   return quantityValue(asked) !== quantityValue(size);
 }
 
 /** Whether a claim has never had a volume. */
-export function isUnbound({ spec, status }: Claim): boolean {
+export function isUnbound({ spec, status }: Pvc): boolean {
   return status?.phase === "Pending" && !spec?.volumeName;
 }
 
 /** Kubernetes annotates a claim when it asks a provisioner for its volume. */
-export function hasStaticVolume({ metadata, spec }: KubeObject & Claim): boolean {
+export function hasStaticVolume({ metadata, spec }: KubeObject & Pvc): boolean {
   return (
     Boolean(spec?.volumeName) &&
     !Object.keys(metadata.annotations ?? {}).some((key) => key.endsWith("/storage-provisioner"))

@@ -45,7 +45,7 @@ async function contentOf(
   if (isUnbound(claim)) return "no-volume";
   if (!pod || pod.exit) return "unknown";
   if (!pod.running) return Math.abs(pod.createdAt! - createdAt(claim)) <= FIRST_POD_MS ? "untouched" : "unknown";
-  const isWritten = hasWritten(await cluster.vitals(pod).catch(tolerate("no-answer")), founders);
+  const isWritten = hasWritten(await cluster.publicStatus(pod).catch(tolerate("no-answer")), founders);
   if (isWritten === undefined) return "unknown";
   return isWritten ? "written" : "unformed";
 }

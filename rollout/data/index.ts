@@ -12,7 +12,6 @@ export {
 } from "./bootstrap";
 export {
   asksOtherSize,
-  type Claim,
   claimName,
   claimNames,
   deletedClaim,
@@ -23,6 +22,7 @@ export {
   keptOrdinals,
   type MemberClaim,
   namesOf,
+  type Pvc,
   readClaim,
   readClaims,
 } from "./claim";
@@ -41,7 +41,6 @@ export {
   withAdvice,
 } from "./lost-data";
 export { foreignClaims, hasOwnLabels, isFilled, isForeign, isMadeBy } from "./ownership";
-export { roomProblem } from "./room";
 export { classProblems, missingClass } from "./storage-classes";
 export { defaultClassNotes, hasSpareVolume, LIST_VOLUMES, may, readSupply } from "./supply";
 export {
@@ -56,5 +55,6 @@ export {
   type VolumeState,
   volumeState,
 } from "./volume-class";
+export { volumeSizeProblem } from "./volume-size";
 export { checkVolumes, hasLeft, isVerified, markLeft, markVolumes, PEER_SCHEME, usedVolumes } from "./volumes";
 export { hasWritten } from "./written";

@@ -1,12 +1,12 @@
 import { backupClaimName, type EtcdSpec, type Liveness } from "../../config";
 import { LIVE_LEADER, LIVE_PROCESS } from "../../manifests";
 import type { KubePorts, LiveWorkload, WorkloadPlace } from "../ports";
-import type { Claim } from "./claim";
+import type { Pvc } from "./claim";
 
 /** The size of the volume for snapshots, if it exists. It outlives the stack. */
 export async function deployedBackupSize({ kube }: KubePorts, place: WorkloadPlace): Promise<string | undefined> {
   const claim = await kube.get("v1", "PersistentVolumeClaim", place.namespace, backupClaimName(place as EtcdSpec));
-  return (claim as Claim | undefined)?.spec?.resources?.requests?.storage;
+  return (claim as Pvc | undefined)?.spec?.resources?.requests?.storage;
 }
 
 interface Template {

@@ -2,7 +2,7 @@ import type { RuleAndFix } from "../../config";
 import { type KubeObject, memberSelector } from "../../manifests";
 import { contains } from "../cluster";
 import type { LiveWorkload, Named } from "../ports";
-import { type Claim, isUnbound } from "./claim";
+import { isUnbound, type Pvc } from "./claim";
 import { isVerified } from "./volumes";
 
 /* Whose a claim is. Its name proves nothing, because charts and people use the same names. */
@@ -19,12 +19,12 @@ export function isMadeBy(claim: KubeObject, workload: LiveWorkload | undefined):
 }
 
 /** Whether the claim may hold data, although this cluster has neither made it nor been seen running on it. */
-export function isForeign(claim: KubeObject & Claim, cluster: Named): boolean {
+export function isForeign(claim: KubeObject & Pvc, cluster: Named): boolean {
   return (isFilled(claim) || !isUnbound(claim)) && !hasOwnLabels(claim, cluster) && !isVerified(claim);
 }
 
 /** A claim that is filled from a snapshot or another volume is somebody's way to bring data. */
-export function isFilled({ spec }: Claim): boolean {
+export function isFilled({ spec }: Pvc): boolean {
   return Boolean(spec?.dataSource ?? spec?.dataSourceRef);
 }
 

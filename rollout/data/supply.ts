@@ -2,7 +2,7 @@ import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { claimFromTemplate, type KubeCluster, type KubeObservation } from "../cluster";
 import { type LiveWorkload, type Right, tolerate } from "../ports";
-import { type Claim, hasStaticVolume, isLess, keptOrdinals, readClaim } from "./claim";
+import { hasStaticVolume, isLess, keptOrdinals, type Pvc, readClaim } from "./claim";
 import { classOf, nextStorage } from "./volume-class";
 
 /** Where new volumes come from. */
@@ -43,7 +43,7 @@ export async function readSupply(
 }
 
 interface Volume {
-  spec?: Claim["spec"] & {
+  spec?: Pvc["spec"] & {
     capacity?: { storage?: string };
     accessModes?: string[];
     volumeMode?: string;
@@ -82,13 +82,13 @@ export async function defaultClassNotes({ cluster, workload }: KubeObservation, 
 /** A dry run tells it without rights outside of the namespace. Undefined if there is none, or if the dry run is refused. */
 async function defaultClass({ ports, spec }: KubeCluster, workload: LiveWorkload): Promise<string | undefined> {
   const claim = claimFromTemplate(workload, `${spec.name}-default-class`, { size: spec.storage.size });
-  const admitted: (KubeObject & Claim) | undefined = await ports.kube
+  const admitted: (KubeObject & Pvc) | undefined = await ports.kube
     .apply(claim, { dryRun: true })
     .catch(tolerate("forbidden", "invalid", "not-found", "other"));
   return admitted?.spec?.storageClassName;
 }
 
-async function memberClaims(cluster: KubeCluster): Promise<(KubeObject & Claim)[]> {
+async function memberClaims(cluster: KubeCluster): Promise<(KubeObject & Pvc)[]> {
   const claims = await Promise.all(keptOrdinals(cluster, cluster.spec).map((ordinal) => readClaim(cluster, ordinal)));
   return claims.filter((claim) => claim !== undefined);
 }

@@ -12,12 +12,12 @@ import {
 import type { LiveWorkload } from "../ports";
 import {
   asksOtherSize,
-  type Claim,
   claimName,
   claimNames,
   isLess,
   keptOrdinals,
   type MemberClaim,
+  type Pvc,
   readClaim,
 } from "./claim";
 import { deleteData } from "./deletion";
@@ -50,7 +50,7 @@ export async function misplacedMembers(
 }
 
 /** Whether a volume has another StorageClass than it should; false if that is not said. */
-export function isMisplaced(claim: Claim | undefined, wanted: EtcdSpec["storage"] | undefined): boolean {
+export function isMisplaced(claim: Pvc | undefined, wanted: EtcdSpec["storage"] | undefined): boolean {
   return claim !== undefined && wanted?.className !== undefined && classOf(claim) !== wanted.className;
 }
 
@@ -81,7 +81,7 @@ export async function volumeState(cluster: KubeCluster, ordinal: number, volume:
   return volume.storage && isUnused(claim) ? "missing" : "old";
 }
 
-function isOld(claim: KubeObject & Claim, { formerClaim, storage }: ReplacedVolume): boolean {
+function isOld(claim: KubeObject & Pvc, { formerClaim, storage }: ReplacedVolume): boolean {
   if (storage && isLess(claim.spec?.resources?.requests?.storage, storage.size)) return true;
   // An interrupted update has begun to delete a held claim, perhaps for another StorageClass than this one.
   return isHeld(claim) || claim.metadata.uid === formerClaim || isMisplaced(claim, storage);
@@ -91,7 +91,7 @@ function isOld(claim: KubeObject & Claim, { formerClaim, storage }: ReplacedVolu
  * Whether a claim that an interrupted replacement has left is not what the config wants now. `made`: what the update made
  * claims with then.
  */
-export function isUnwanted(claim: Claim, wanted: EtcdSpec["storage"], made: EtcdSpec["storage"] | undefined): boolean {
+export function isUnwanted(claim: Pvc, wanted: EtcdSpec["storage"], made: EtcdSpec["storage"] | undefined): boolean {
   const isClassDropped = wanted.className === undefined && classOf(claim) === made?.className;
   // Until it is bound, a claim cannot be given another size.
   const isStuck = claim.status?.phase === "Pending" && asksOtherSize(claim, wanted.size);
@@ -127,7 +127,7 @@ export async function makeVolume(
   if (held && !isUnused(held)) return held.metadata.uid;
   if (held) await release(cluster, ordinal);
   const name = claimName(cluster.spec, ordinal);
-  const made: KubeObject & Claim = await cluster.ports.kube.create(claimFromTemplate(workload, name, own));
+  const made: KubeObject & Pvc = await cluster.ports.kube.create(claimFromTemplate(workload, name, own));
   if (!isOld(made, { storage: own })) return made.metadata.uid;
   // Otherwise the update would delete and make volumes for ever.
   throw new FatalError(
@@ -160,6 +160,6 @@ async function applyFinalizers({ ports, spec }: KubeCluster, ordinal: number, fi
   await ports.kube.apply({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata }, { fieldManager: HOLD_MANAGER });
 }
 
-export function classOf({ spec }: Claim): string {
+export function classOf({ spec }: Pvc): string {
   return spec?.storageClassName ?? "";
 }

@@ -49,7 +49,7 @@ export function hasLeft(claim: KubeObject): boolean {
  */
 export async function usedVolumes(cluster: KubeCluster, from: number, pods: number): Promise<CodedProblem[]> {
   const { spec } = cluster;
-  const isUsed = ({ scheme, left }: Claim) => left || scheme !== undefined;
+  const isUsed = ({ scheme, left }: VolumeRecord) => left || scheme !== undefined;
   const claims = (await readMarks(cluster)).filter(({ ordinal }) => ordinal >= from && ordinal < spec.replicas);
   const problem = ofFormerMembers(spec, claims.filter(isUsed), pods);
   return problem ? [problem] : [];
@@ -77,7 +77,7 @@ export function isVerified({ metadata: { annotations = {} } }: KubeObject): bool
   return PEER_SCHEME in annotations || LEFT in annotations;
 }
 
-interface Claim {
+interface VolumeRecord {
   ordinal: number;
   name: string;
   scheme: string | undefined;
@@ -106,11 +106,11 @@ export async function checkVolumes(cluster: KubeCluster): Promise<CodedProblem[]
   return problem ? [problem] : [];
 }
 
-async function readMarks(cluster: KubeCluster): Promise<Claim[]> {
+async function readMarks(cluster: KubeCluster): Promise<VolumeRecord[]> {
   return (await readClaims(cluster)).map(({ claim, ordinal }) => claimOf(claim, ordinal));
 }
 
-function claimOf({ metadata: { name, annotations } }: KubeObject, ordinal: number): Claim {
+function claimOf({ metadata: { name, annotations } }: KubeObject, ordinal: number): VolumeRecord {
   const members = Number(annotations?.[MEMBERS]);
   return {
     ordinal,
@@ -124,11 +124,11 @@ function claimOf({ metadata: { name, annotations } }: KubeObject, ordinal: numbe
 
 const STILL_THERE = "the volumes of an earlier cluster are still there";
 
-function named({ namespace }: EtcdSpec, claims: Claim[]): string {
+function named({ namespace }: EtcdSpec, claims: VolumeRecord[]): string {
   return `PersistentVolumeClaim ${claims.map(({ name }) => `${namespace}/${name}`).join(", ")}`;
 }
 
-function otherScheme(spec: EtcdSpec, claims: Claim[]): CodedProblem | undefined {
+function otherScheme(spec: EtcdSpec, claims: VolumeRecord[]): CodedProblem | undefined {
   const wanted = peerScheme(finalStage(spec));
   const other = claims.find(({ scheme, ordinal }) => ordinal < spec.replicas && scheme && scheme !== wanted);
   if (!other) return undefined;
@@ -145,14 +145,14 @@ function otherScheme(spec: EtcdSpec, claims: Claim[]): CodedProblem | undefined 
  * The number of pods with which every member of these volumes starts. The marks differ if the workload was deleted while
  * members joined or left.
  */
-function sizeOf(all: Claim[]): number {
+function sizeOf(all: VolumeRecord[]): number {
   const claims = all.filter(({ left }) => !left);
   const least = Math.max(...claims.map(({ ordinal }) => ordinal)) + 1;
   const gone = all.flatMap(({ ordinal }) => (ordinal >= least ? [ordinal] : []));
   return Math.min(Math.max(least, ...claims.map(({ members = 0 }) => members)), ...gone);
 }
 
-function otherSize(spec: EtcdSpec, all: Claim[]): CodedProblem | undefined {
+function otherSize(spec: EtcdSpec, all: VolumeRecord[]): CodedProblem | undefined {
   const { replicas } = spec;
   const claims = all.filter(({ left }) => !left);
   const isNoted = claims.some(({ members }) => members !== undefined);
@@ -169,7 +169,7 @@ function otherSize(spec: EtcdSpec, all: Claim[]): CodedProblem | undefined {
   };
 }
 
-function otherCluster(spec: EtcdSpec, claims: Claim[]): CodedProblem | undefined {
+function otherCluster(spec: EtcdSpec, claims: VolumeRecord[]): CodedProblem | undefined {
   const marked = claims.filter(({ cluster }) => cluster !== undefined);
   const [first] = marked;
   const others = marked.filter(({ cluster }) => cluster !== first?.cluster);
@@ -184,7 +184,7 @@ function otherCluster(spec: EtcdSpec, claims: Claim[]): CodedProblem | undefined
 }
 
 /** The members without data would not start, and the others would have no quorum. */
-function lostMajority(spec: EtcdSpec, claims: Claim[]): CodedProblem | undefined {
+function lostMajority(spec: EtcdSpec, claims: VolumeRecord[]): CodedProblem | undefined {
   const { replicas } = spec;
   const marked = claims.some(({ members }) => members !== undefined);
   if (!marked || claims.length > replicas / 2) return undefined;
@@ -198,7 +198,7 @@ function lostMajority(spec: EtcdSpec, claims: Claim[]): CodedProblem | undefined
 }
 
 /** etcd does not start a new member on the data of another one. */
-function ofFormerMembers(spec: EtcdSpec, claims: Claim[], pods: number): CodedProblem | undefined {
+function ofFormerMembers(spec: EtcdSpec, claims: VolumeRecord[], pods: number): CodedProblem | undefined {
   if (claims.length === 0) return undefined;
   const remove = (what: string) => `\`kubectl -n ${spec.namespace} delete ${what}\``;
   // Kubernetes deletes a claim when no pod uses it any more.

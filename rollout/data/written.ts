@@ -1,11 +1,11 @@
-import type { Vitals } from "../ports";
+import type { PublicStatus } from "../ports";
 
 /**
  * Whether a running etcd has applied more than the list of its first members, of which there are `founders`. Undefined if it does
  * not answer, or has not read its log yet.
  */
-export function hasWritten(vitals: Vitals | undefined, founders: number): boolean | undefined {
-  if (!vitals?.applied) return undefined;
+export function hasWritten(publicStatus: PublicStatus | undefined, founders: number): boolean | undefined {
+  if (!publicStatus?.applied) return undefined;
   // The log begins with an entry for each member, and the first leader adds one. Restored data has a higher revision.
-  return vitals.applied > founders || (vitals.revision ?? 0) > 1 || Boolean(vitals.leads);
+  return publicStatus.applied > founders || (publicStatus.revision ?? 0) > 1 || Boolean(publicStatus.leads);
 }

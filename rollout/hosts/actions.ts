@@ -6,10 +6,10 @@ import { NO_SPACE, readHealth } from "../members";
 import type { PlanStep } from "../plan";
 import type { HostsPorts } from "../ports";
 import { closeHosts, hostsToClose } from "./bootstrap";
-import { demandData, hasLostMajority } from "./health";
+import { assertData, hasLostMajority } from "./health";
 import { installMembers, installPlan } from "./install";
 import { adoptionSteps, claimHosts } from "./owner";
-import type { HostsClaim, Standing } from "./standing";
+import type { ClusterPresence, HostsClaim } from "./presence";
 import {
   type HandedLeaf,
   type HandedTls,
@@ -40,11 +40,11 @@ export interface HostsRequest extends HostsClaim, HandedTls, Pick<UpdateRequest,
 export interface HostsWork {
   cluster: Cluster<HostsPorts>;
   request: HostsRequest;
-  standing: Standing;
+  presence: ClusterPresence;
   /** Only in a preview: whether the update creates the certificates. The restarts are then not known yet. */
   isEarly?: boolean;
   /** Only in a preview: the hosts that have got their certificates by now. */
-  equipped?: string[];
+  provisioned?: string[];
 }
 
 /** Note for a cluster with members that are not installed. These come first. */
@@ -55,9 +55,9 @@ export const EARLY_STEP: PlanStep = { kind: "install-certificate", mayRestart: t
 /** Makes the stack the owner of the hosts. */
 export const takeOwnership: Action<HostsWork> = {
   readOnly: "skip",
-  plan: async (_, { request, standing }) => ({ steps: adoptionSteps(request, standing.facts), kind: "none" }),
+  plan: async (_, { request, presence }) => ({ steps: adoptionSteps(request, presence.facts), kind: "none" }),
 
-  async run({ journal }, { cluster, request, standing: { facts } }) {
+  async run({ journal }, { cluster, request, presence: { facts } }) {
     await claimHosts(cluster.ports.hosts, request, facts);
     for (const step of adoptionSteps(request, facts)) journal.note(step, "UpdateDatabase");
   },
@@ -70,36 +70,36 @@ export const takeOwnership: Action<HostsWork> = {
 export const install: Action<HostsWork, OperationKind | undefined> = {
   readOnly: "skip",
 
-  async plan(_, { cluster, standing, isEarly }) {
-    const steps = installPlan(standing);
+  async plan(_, { cluster, presence, isEarly }) {
+    const steps = installPlan(presence);
     const notes = steps.some(({ mayRestart }) => mayRestart) ? [UNFINISHED] : [];
     if (steps.length > 0) return { steps, notes, result: "create" };
-    if (hasLostMajority(cluster.spec, standing)) return { result: "none" };
+    if (hasLostMajority(cluster.spec, presence)) return { result: "none" };
     if (isEarly) {
-      await demandRoom(cluster);
+      await assertFreeSpace(cluster);
       return { steps: [EARLY_STEP], result: "reissue" };
     }
     const lost = await cluster.ports.hosts.lostFolders();
     return { steps: lost.flatMap(restoreStep), mends: lost.length > 0, result: undefined };
   },
 
-  async run({ previous, journal }, { cluster, request, standing }) {
+  async run({ previous, journal }, { cluster, request, presence }) {
     const {
       spec,
       ports: { hosts },
     } = cluster;
-    const { facts, start, isKnown } = standing;
+    const { facts, start, isKnown } = presence;
     if (start === "continue") await closeHosts(hosts, spec, hostsToClose(spec, facts, isKnown));
     const writeTls = () => writeFirstTls(cluster, request);
-    await installMembers(cluster, hosts, standing, { owner: request.owner, running: previous ?? spec, writeTls });
+    await installMembers(cluster, hosts, presence, { owner: request.owner, running: previous ?? spec, writeTls });
     await restoreFiles(hosts, journal);
-    const steps = installPlan(standing);
-    if (start !== "bootstrap" && (steps.length > 0 || hasLostMajority(spec, standing))) demandData(spec, standing);
+    const steps = installPlan(presence);
+    if (start !== "bootstrap" && (steps.length > 0 || hasLostMajority(spec, presence))) assertData(spec, presence);
     if (steps.length > 0) {
       await awaitMembers((await observe(cluster)).cluster);
       for (const step of steps) journal.note(step, "UpdateDatabase");
       // The preview has not come as far as this check.
-      await demandRoom(cluster);
+      await assertFreeSpace(cluster);
     }
     await hosts.forgetKept(facts.flatMap(({ name, kept }) => (kept ? [name] : [])));
     return undefined;
@@ -110,11 +110,11 @@ export const install: Action<HostsWork, OperationKind | undefined> = {
 export const handOverLeaves: Action<HostsWork, boolean> = {
   readOnly: "plan",
 
-  async plan(_, { cluster, request, equipped }) {
+  async plan(_, { cluster, request, provisioned }) {
     const lost = await cluster.ports.hosts.lostFolders();
     const isRestored = (folder: string): boolean =>
       lost.some(({ path, source }) => source !== undefined && path.endsWith(`/${folder}`));
-    const leaves = await leavesToInstall(cluster, request, isRestored, equipped);
+    const leaves = await leavesToInstall(cluster, request, isRestored, provisioned);
     return { steps: leaves.map(leafStep), result: leaves.length > 0 };
   },
 
@@ -124,9 +124,9 @@ export const handOverLeaves: Action<HostsWork, boolean> = {
 /** Removes unused files, and closes the bootstrap of the members that have started since, or are about to. */
 export const close: Action<HostsWork> = {
   readOnly: "skip",
-  plan: async ({ cluster }, { standing }) => ({ steps: closeSteps(cluster.spec, standing) }),
+  plan: async ({ cluster }, { presence }) => ({ steps: closeSteps(cluster.spec, presence) }),
 
-  async run({ journal }, { cluster, standing }) {
+  async run({ journal }, { cluster, presence }) {
     const {
       spec,
       ports: { hosts },
@@ -134,24 +134,24 @@ export const close: Action<HostsWork> = {
     await removeUnused(cluster);
     const survey = () => cluster.retry("the hosts to answer", () => hosts.survey());
     let facts = await survey();
-    demandData(spec, { ...standing, facts });
+    assertData(spec, { ...presence, facts });
     if (facts.some(({ hasData }) => !hasData)) {
       await awaitMembers(new Cluster(cluster.ports, spec));
       facts = await survey();
     }
     await closeHosts(hosts, spec, hostsToClose(spec, facts, true));
-    for (const step of closeSteps(spec, standing)) journal.note(step, "UpdateDatabase");
+    for (const step of closeSteps(spec, presence)) journal.note(step, "UpdateDatabase");
   },
 };
 
 /** If members are installed, it is part of their steps. */
-function closeSteps(spec: EtcdSpec, standing: Standing): PlanStep[] {
-  return installPlan(standing).length === 0 && hostsToClose(spec, standing.facts, true).length > 0
+function closeSteps(spec: EtcdSpec, presence: ClusterPresence): PlanStep[] {
+  return installPlan(presence).length === 0 && hostsToClose(spec, presence.facts, true).length > 0
     ? [{ kind: "close-bootstrap" }]
     : [];
 }
 
-async function demandRoom(cluster: Cluster): Promise<void> {
+async function assertFreeSpace(cluster: Cluster): Promise<void> {
   refuse(await lowerQuotaProblems(await observe(cluster), cluster.spec));
 }
 

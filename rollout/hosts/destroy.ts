@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../config";
-import type { Claim } from "../checks";
+import type { OwnerClaim } from "../checks";
 import { Cluster, FatalError, withLease } from "../cluster";
 import { stopMember } from "../members";
 import { expected, type HostFacts, type HostsPorts } from "../ports";
@@ -11,7 +11,12 @@ import { otherOwner } from "./owner";
  * Stops the members and removes their files, but not their data. Changes nothing unless every host of `ports` answers.
  * Waits for another update of the cluster to end.
  */
-export async function destroyHosts(ports: HostsPorts, spec: EtcdSpec, claim: Claim, holder: string): Promise<void> {
+export async function destroyHosts(
+  ports: HostsPorts,
+  spec: EtcdSpec,
+  claim: OwnerClaim,
+  holder: string,
+): Promise<void> {
   if ((await ownHosts(ports, claim)).length === 0) return;
   await withLease(ports, spec, holder, async (guarded) => {
     const own = await ownHosts(guarded, claim);
@@ -23,7 +28,7 @@ export async function destroyHosts(ports: HostsPorts, spec: EtcdSpec, claim: Cla
   });
 }
 
-async function ownHosts({ hosts, report }: HostsPorts, claim: Claim): Promise<HostFacts[]> {
+async function ownHosts({ hosts, report }: HostsPorts, claim: OwnerClaim): Promise<HostFacts[]> {
   const facts = await hosts.survey().catch((error) => {
     const { message, failureCode } = expected(error, "no-answer", "other");
     throw new FatalError(

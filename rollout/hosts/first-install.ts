@@ -79,7 +79,7 @@ async function withoutProof(cluster: Cluster, hosts: HostFacts[]): Promise<HostF
     const founders = foundersOn(host)?.length;
     const runsElsewhere = (host.place.dataDir ?? cluster.spec.hosts!.dataDir) !== cluster.spec.hosts!.dataDir;
     if (!pod || pod.ready || !founders || (runsElsewhere && host.hasData)) return false;
-    return hasWritten(await cluster.vitals(pod).catch(tolerate("no-answer")), founders) === false;
+    return hasWritten(await cluster.publicStatus(pod).catch(tolerate("no-answer")), founders) === false;
   };
   const proven = await Promise.all(hosts.map(isProven));
   return hosts.filter((_, index) => !proven[index]);

@@ -44,7 +44,7 @@ function lossLines(spec: EtcdSpec, seen: Seen): string[] {
 }
 
 /** `hasRun`: whether the stack's state has the cluster. */
-export async function demandAnswers({ members }: HostsPorts, hasRun: boolean): Promise<void> {
+export async function assertHostsAnswer({ members }: HostsPorts, hasRun: boolean): Promise<void> {
   await members.ping().catch((error: Error) => {
     if (hasRun && isFailure(error, "no-answer"))
       error.message += `\nIf a machine is gone for good, remove it from etcd:hosts, or give its host another address and name it in etcd:rollout.replace (${GUIDE})`;
@@ -53,7 +53,7 @@ export async function demandAnswers({ members }: HostsPorts, hasRun: boolean): P
 }
 
 /** Waiting brings no data back. */
-export function demandData(spec: EtcdSpec, seen: Seen): void {
+export function assertData(spec: EtcdSpec, seen: Seen): void {
   const lines = lossLines(spec, seen);
   if (lines.length > 0) throw new FatalError("ETCD_HOST_DATA_LOST", lines.join("\n"));
 }
@@ -93,7 +93,7 @@ export async function splitProblems(cluster: Cluster, facts: HostFacts[]): Promi
   const pods = await cluster.pods();
   const parts = known.map(async ({ name, clusterId }) => {
     const pod = pods.find((each) => each.name === name);
-    const { revision = "unknown" } = (pod && (await cluster.vitals(pod).catch(tolerate("no-answer")))) ?? {};
+    const { revision = "unknown" } = (pod && (await cluster.publicStatus(pod).catch(tolerate("no-answer")))) ?? {};
     return `${name} has the cluster ID ${clusterId} (revision ${revision})`;
   });
   const rule = `the members belong to different clusters: ${(await Promise.all(parts)).join(", ")}`;

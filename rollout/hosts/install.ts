@@ -15,10 +15,10 @@ import { stopMember } from "../members";
 import type { PlanStep } from "../plan";
 import type { HostFacts, HostsPort } from "../ports";
 import { renderStage } from "../restarts";
-import type { Standing } from "./standing";
+import type { ClusterPresence } from "./presence";
 
 /** What the first service file of a member is made from. */
-export interface Equipment {
+export interface Provisioning {
   owner: string;
   /** The spec with which the other members run. */
   running: EtcdSpec;
@@ -26,19 +26,19 @@ export interface Equipment {
   writeTls(): Promise<string | undefined>;
 }
 
-function toInstall({ start, facts }: Standing): HostFacts[] {
+function toInstall({ start, facts }: ClusterPresence): HostFacts[] {
   return start === "continue" ? facts.filter(({ isInstalled, isForeign }) => !isInstalled && !isForeign) : facts;
 }
 
 /** Whether a new cluster takes the place of one whose disks could come back. */
-function isSuccessor({ start, discards, facts }: Standing): boolean {
+function isSuccessor({ start, discards, facts }: ClusterPresence): boolean {
   return start === "bootstrap" && (discards || facts.some(({ kept }) => kept));
 }
 
-export function installPlan(standing: Standing): PlanStep[] {
-  const { start, discards, startsOver } = standing;
-  const mayRestart = (start !== "bootstrap" || isSuccessor(standing)) && { mayRestart: true as const };
-  const installs = toInstall(standing).map(
+export function installPlan(presence: ClusterPresence): PlanStep[] {
+  const { start, discards, startsOver } = presence;
+  const mayRestart = (start !== "bootstrap" || isSuccessor(presence)) && { mayRestart: true as const };
+  const installs = toInstall(presence).map(
     ({ name, hasData }): PlanStep => ({
       kind: "install",
       member: name,
@@ -54,17 +54,17 @@ export function installPlan(standing: Standing): PlanStep[] {
 export async function installMembers(
   cluster: HostsCluster,
   hosts: HostsPort,
-  standing: Standing,
-  equipment: Equipment,
+  presence: ClusterPresence,
+  provisioning: Provisioning,
 ): Promise<void> {
-  if (standing.start !== "continue") return installAll(cluster, hosts, standing, equipment);
-  const missing = toInstall(standing);
-  if (missing.some(({ hasTemplate }) => !hasTemplate)) await spreadTemplate(cluster, equipment);
+  if (presence.start !== "continue") return installAll(cluster, hosts, presence, provisioning);
+  const missing = toInstall(presence);
+  if (missing.some(({ hasTemplate }) => !hasTemplate)) await spreadTemplate(cluster, provisioning);
   await hosts.start(missing.map(({ name }) => name));
 }
 
 /** A host that has lost its files starts like the others, also in the middle of a change of TLS. */
-async function spreadTemplate(cluster: Cluster, { owner, running }: Equipment): Promise<void> {
+async function spreadTemplate(cluster: Cluster, { owner, running }: Provisioning): Promise<void> {
   // This update may have added hosts already.
   const { replicas, hosts } = cluster.spec;
   const spec = { ...running, replicas, hosts: { ...running.hosts!, members: hosts!.members } };
@@ -77,19 +77,19 @@ async function spreadTemplate(cluster: Cluster, { owner, running }: Equipment): 
 async function installAll(
   cluster: HostsCluster,
   hosts: HostsPort,
-  standing: Standing,
-  { owner, writeTls }: Equipment,
+  presence: ClusterPresence,
+  { owner, writeTls }: Provisioning,
 ): Promise<void> {
   const { ports, platform, spec } = cluster;
-  const { start, facts } = standing;
+  const { start, facts } = presence;
   const names = (some: HostFacts[]): string[] => some.map(({ name }) => name);
   const final = finalStage(spec);
   const units = names(facts.filter(({ isInstalled, kept }) => isInstalled || kept));
-  await stopMember(cluster, { reason: standing.discards ? "discard" : "never-formed", units });
-  if (standing.startsOver) await awaitDeletion({ reason: "set-aside", cluster, hosts: names(facts) });
+  await stopMember(cluster, { reason: presence.discards ? "discard" : "never-formed", units });
+  if (presence.startsOver) await awaitDeletion({ reason: "set-aside", cluster, hosts: names(facts) });
   // etcd derives its IDs from the token, which has the namespace. With the same IDs, a member on a former disk could tell
   // a new one that it was removed. The update restarts the members with the usual token, which they ignore by then.
-  const first = isSuccessor(standing)
+  const first = isSuccessor(presence)
     ? { ...spec, namespace: `${spec.namespace}-${Math.round(ports.clock.now())}` }
     : spec;
   const rendering = { spec: first, owner, tls: spec.tls, trustRevision: await writeTls() };

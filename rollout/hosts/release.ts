@@ -6,8 +6,8 @@ import type { PlanStep } from "../plan";
 import { expected } from "../ports";
 import { changeLedger, withUnsettled } from "../requests";
 import type { HostsWork } from "./actions";
-import { isOutOfPlace } from "./equip";
 import { namesOf } from "./health";
+import { isOutOfPlace } from "./provision";
 
 /** Cleans up the machines that the config has dropped, after their members have left. A dead one holds nothing up. */
 export const uninstallDropped: Action<HostsWork> = {

@@ -11,7 +11,7 @@ export const schedule: Action<HostsWork> = {
   keepsState: true,
   readOnly: "skip",
 
-  plan: async (_, { cluster, standing: { facts } }) => ({
+  plan: async (_, { cluster, presence: { facts } }) => ({
     steps: stepsFor(cluster.spec, outdatedHosts(cluster, facts)),
     warnings: cluster.spec.backup && facts.flatMap((host) => failureOf(cluster.spec, host)),
     kind: "none",

@@ -1,7 +1,7 @@
 import { type CodedProblem, certificateOf, codedProblem, type EtcdSpec, type OperationKind } from "../../config";
 import { FOREIGN_TEMPLATE, PLAIN, stageOf, TRUST_REVISION, trustRevision } from "../../manifests";
 import type { Action } from "../action";
-import { demandAuthentication } from "../checks";
+import { assertAuthentication } from "../checks";
 import {
   awaitTemplate,
   type HostsCluster,
@@ -79,7 +79,7 @@ export const rescueStranded: Action<HostsWork, OperationKind | undefined> = {
     if (rescue.expired.length > 0) await renew(work, rescue);
     await restartAll(cluster, rescue, running.journal);
     const { cluster: serving, pods } = await observe(cluster);
-    await demandAuthentication(serving, pods);
+    await assertAuthentication(serving, pods);
     running.forget();
     return undefined;
   },
@@ -98,10 +98,10 @@ function restartStep({ rolling, pauses, members }: Rescue, { name, stranded }: L
   };
 }
 
-async function findRescue({ cluster, request, standing }: HostsWork): Promise<Rescue | undefined> {
-  if (!standing.facts.some(({ isForeign, isOverwritten }) => isForeign || isOverwritten)) return undefined;
+async function findRescue({ cluster, request, presence }: HostsWork): Promise<Rescue | undefined> {
+  if (!presence.facts.some(({ isForeign, isOverwritten }) => isForeign || isOverwritten)) return undefined;
   const pods = await cluster.pods();
-  const hasData = ({ name }: LivePod): boolean => standing.facts.some((host) => host.name === name && host.hasData);
+  const hasData = ({ name }: LivePod): boolean => presence.facts.some((host) => host.name === name && host.hasData);
   const stranded = pods.filter((pod) => pod.stranded && hasData(pod)).reverse();
   if (stranded.length === 0) return undefined;
   const expired = stranded.filter((pod) => pod.stranded === "expired");
@@ -188,7 +188,7 @@ async function restartAll(cluster: HostsCluster, rescue: Rescue, journal: Journa
     await awaitMembers(
       `${name} to run again`,
       async (each) =>
-        each.name === name && (!each.running || !(await cluster.vitals(each).catch(tolerate("no-answer")))),
+        each.name === name && (!each.running || !(await cluster.publicStatus(each).catch(tolerate("no-answer")))),
     );
     const durationMs = Math.round(cluster.ports.clock.monotonic() - started);
     journal.note(step, "RestartEtcdPods", "", { member: name, durationMs, wasLeader: false });

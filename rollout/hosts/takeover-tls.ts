@@ -21,7 +21,7 @@ interface Present {
 export async function sourceProblems(
   cluster: HostsCluster,
   request: HostsRequest,
-  { demandedNames = [], problems }: Takeover,
+  { requiredNames = [], problems }: Takeover,
   pods: LivePod[],
 ): Promise<TakeoverProblem[]> {
   const { ports, spec } = cluster;
@@ -38,14 +38,14 @@ export async function sourceProblems(
   // The block gives these hosts other names or addresses.
   const wrong = problems.filter(({ path }) => /^etcd:hosts\[.*\.(name|address)$/.test(path)).map(({ value }) => value);
   const lost = lostNames(request, present, wrong);
-  const forIssued = [...nameEdits(lost), ...demandedNames];
+  const forIssued = [...nameEdits(lost), ...requiredNames];
   if (!request.ownServer) {
     const [fault] = await handedProblems(ports, request);
     return !spec.tls || (fault && isNoNewCertificate(request, present))
       ? [noSource(present, request.leaves.server && fault, forIssued)]
       : pauseProblems(request, present);
   }
-  const flagged = demandedNames.length > 0 && !Object.keys(spec.extraArgs).some((flag) => /cert-allowed/.test(flag));
+  const flagged = requiredNames.length > 0 && !Object.keys(spec.extraArgs).some((flag) => /cert-allowed/.test(flag));
   const demanded = codedProblem(
     "ETCD_HOST_MISMATCH",
     "tls.certificates",
@@ -56,7 +56,7 @@ export async function sourceProblems(
   return [
     ...pauseProblems(request, present),
     ...(request.hasCaKey ? [...expiredSigner(request, now), ...nameProblems(lost)] : []),
-    ...(flagged ? [{ ...demanded, edits: demandedNames }] : []),
+    ...(flagged ? [{ ...demanded, edits: requiredNames }] : []),
   ];
 }
 

@@ -44,7 +44,7 @@ export async function checkHosts(
     ...(await lacks(asked, request, takeover, isEarly)),
   ]);
   const expired = (await asked.pods()).filter(({ stranded }) => stranded === "expired");
-  if (expired.length === 0) await demandHealthy(asked);
+  if (expired.length === 0) await assertHealthy(asked);
   else refuse(oneClusterProblems(spec, await ports.hosts.survey()));
   // A preview that does not know the new certificates has no plan that would say this.
   const restarts = expired.length === 0 ? RESTARTS : `${namesOf(expired)}: ${RESTARTS_EXPIRED}`;
@@ -84,7 +84,7 @@ function refuseWithBlock({ report }: HostsPorts, { program }: HostsRequest, prob
   refuse([...distinct.values()]);
 }
 
-async function demandHealthy(asked: HostsCluster): Promise<void> {
+async function assertHealthy(asked: HostsCluster): Promise<void> {
   const unanswered = await lastingProblem(asked.ports.clock, () => checkMembers(asked));
   // The health check tells best why a member does not answer.
   await refuseUnhealthy((await observe(asked)).cluster);

@@ -57,7 +57,7 @@ export async function installLeaves(
   const changed = await leavesToInstall(cluster, request);
   if (changed.length === 0) return changed;
   for (const folder of changed) {
-    await writeLeaf(cluster, folder, request.leaves[folder]!, keepersOf(request, folder));
+    await writeLeaf(cluster, folder, request.leaves[folder]!, hostsThatKeep(request, folder));
     journal.note(leafStep(folder), "CertificateSynced");
   }
   await awaitServing((await observe(cluster)).cluster);
@@ -72,15 +72,15 @@ export async function leavesToInstall(
   cluster: Cluster<HostsPorts>,
   request: HandedTls,
   isCopied: (folder: string) => boolean = () => false,
-  equipped: string[] = [],
+  provisioned: string[] = [],
 ): Promise<string[]> {
   const changed: string[] = [];
   for (const folder of foldersOf(cluster.spec)) {
-    const keepers = keepersOf(request, folder);
+    const keepers = hostsThatKeep(request, folder);
     if (keepers.length === cluster.spec.hosts!.members.length) continue;
     const live = await (isCopied(folder)
       ? cluster.secret(folder)
-      : cluster.ports.certificates.leafOnAll(folder, [...equipped, ...keepers]));
+      : cluster.ports.certificates.leafOnAll(folder, [...provisioned, ...keepers]));
     const { certificate, key } = request.leaves[folder]!;
     if (live?.certificate !== withLineBreak(certificate) || live.key !== withLineBreak(key)) changed.push(folder);
   }
@@ -88,7 +88,7 @@ export async function leavesToInstall(
 }
 
 /** The hosts on which this folder must not be written. */
-export function keepersOf({ keptOn = [] }: Pick<HandedTls, "keptOn">, folder: string): string[] {
+export function hostsThatKeep({ keptOn = [] }: Pick<HandedTls, "keptOn">, folder: string): string[] {
   return folder === "server" ? keptOn : [];
 }
 

@@ -7,7 +7,7 @@ export const CACHED_MS = 35_000;
 type Aged = Pick<LivePod, "createdAt" | "ordinal" | "ready">;
 
 /** Who takes over the leadership: the ready member that has had its address longest, and so is the first that all can dial. */
-export function heirAmong<M extends Aged>(candidates: M[]): M | undefined {
+export function pickSuccessor<M extends Aged>(candidates: M[]): M | undefined {
   const since = ({ createdAt = Number.MAX_SAFE_INTEGER }: M): number => createdAt;
   return candidates.filter(({ ready }) => ready).sort((a, b) => since(a) - since(b) || a.ordinal - b.ordinal)[0];
 }

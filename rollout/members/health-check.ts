@@ -1,6 +1,6 @@
 import type { Cluster } from "../cluster";
 import type { LivePod } from "../ports";
-import { readHealth, type Verdict } from "./health";
+import { type ClusterHealth, readHealth } from "./health";
 import { missingLinksWithout } from "./links";
 import { stalledRenewalsWithout } from "./renewals";
 
@@ -8,17 +8,17 @@ import { stalledRenewalsWithout } from "./renewals";
 const HOLDS_MS = 2000;
 
 /** Asks the members. `exempt`: a member that need not be healthy, because the step is about it. */
-export type HealthReader = (exempt?: string) => Promise<Verdict>;
+export type HealthReader = (exempt?: string) => Promise<ClusterHealth>;
 
 /** Why the others cannot do without a member now. */
-type Obstacle = (cluster: Cluster, verdict: Verdict, name: string) => Promise<string | undefined>;
+type StopCheck = (cluster: Cluster, verdict: ClusterHealth, name: string) => Promise<string | undefined>;
 
 interface HealthyMoment {
-  verdict: Verdict;
+  verdict: ClusterHealth;
   exempt: string | undefined;
   at: number;
   /** For which member each check has found nothing. */
-  passed: Map<Obstacle, string>;
+  passed: Map<StopCheck, string>;
 }
 
 /** The health check before a change. Its methods return a healthy verdict, or what there is to wait for. */
@@ -31,23 +31,27 @@ export class HealthCheck {
     private readonly read: HealthReader = (exempt) => readHealth(cluster, exempt),
   ) {}
 
-  async ask(exempt?: string): Promise<Verdict | string> {
+  async ask(exempt?: string): Promise<ClusterHealth | string> {
     const { last } = this;
     if (last && last.exempt === exempt && this.now() - last.at <= HOLDS_MS) return last.verdict;
     return this.keep(await this.read(exempt), exempt);
   }
 
   /** Before a running member stops or pauses: the others must reach each other, and take over the leases of its clients. */
-  askWithout(name: string, exempt?: string): Promise<Verdict | string> {
+  askWithout(name: string, exempt?: string): Promise<ClusterHealth | string> {
     return this.askAbout(name, exempt, [missingLinksWithout, stalledRenewalsWithout]);
   }
 
   /** Only whether they reach each other. */
-  askLinksWithout(name: string): Promise<Verdict | string> {
+  askLinksWithout(name: string): Promise<ClusterHealth | string> {
     return this.askAbout(name, undefined, [missingLinksWithout]);
   }
 
-  private async askAbout(name: string, exempt: string | undefined, checks: Obstacle[]): Promise<Verdict | string> {
+  private async askAbout(
+    name: string,
+    exempt: string | undefined,
+    checks: StopCheck[],
+  ): Promise<ClusterHealth | string> {
     const verdict = await this.ask(exempt);
     const { last } = this;
     if (typeof verdict === "string" || !last) return verdict;
@@ -59,7 +63,7 @@ export class HealthCheck {
   }
 
   /** Takes a verdict that the caller has just got. */
-  keep(verdict: Verdict, exempt?: string): Verdict | string {
+  keep(verdict: ClusterHealth, exempt?: string): ClusterHealth | string {
     this.last = verdict.isHealthy ? { verdict, exempt, at: this.now(), passed: new Map() } : undefined;
     return verdict.isHealthy ? verdict : verdict.reasons.join("; ");
   }

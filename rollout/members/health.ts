@@ -9,7 +9,7 @@ export interface Voter {
   pod: LivePod;
 }
 
-export interface Verdict {
+export interface ClusterHealth {
   isHealthy: boolean;
   /** Why the cluster is not healthy, one line for each reason, with the member's name. */
   reasons: string[];
@@ -54,7 +54,7 @@ export async function readHealth(
   tolerated: string[] = [],
   removed: string[] = [],
   seen?: Pick<Observation, "workload" | "pods"> & { members?: Promise<Member[]> },
-): Promise<Verdict> {
+): Promise<ClusterHealth> {
   const [workload, pods] = seen ? [seen.workload, seen.pods] : await Promise.all([cluster.workload(), cluster.pods()]);
   if (!workload) return unhealthy([`${cluster.platform.words.workload} does not exist`]);
   if (workload.observedGeneration < workload.generation)
@@ -70,7 +70,7 @@ export async function readHealth(
   };
 }
 
-async function checkMembers(cluster: Cluster, pods: LivePod[], question: Question): Promise<Verdict> {
+async function checkMembers(cluster: Cluster, pods: LivePod[], question: Question): Promise<ClusterHealth> {
   const corruption = await readCorruption(cluster, pods);
   if (corruption) return { ...unhealthy([corruptionText(corruption)]), alarms: [CORRUPT], isCorrupt: true };
   const podReasons = unreadyPods(cluster, pods, [question.exempt, ...question.removed]);
@@ -94,7 +94,7 @@ function raised(alarm: string): string {
   return `alarm ${alarm} is raised${ALARMS[alarm] ?? ""}`;
 }
 
-function unhealthy(reasons: string[]): Verdict {
+function unhealthy(reasons: string[]): ClusterHealth {
   return { isHealthy: false, reasons, members: [] };
 }
 
@@ -116,7 +116,7 @@ async function checkVoters(
   cluster: Cluster,
   pods: LivePod[],
   { exempt, tolerated, removed, listed }: Question,
-): Promise<Verdict> {
+): Promise<ClusterHealth> {
   const reachable = pods.filter((pod) => pod.name !== exempt);
   const old = await cluster.oldPods();
   // If the cluster has one member and that is exempt, there is nobody to ask.

@@ -1,6 +1,6 @@
-export { awaitCaches, CACHED_MS, cachedForMs, createdAfter, heirAmong, waitOut } from "./ages";
+export { awaitCaches, CACHED_MS, cachedForMs, createdAfter, pickSuccessor, waitOut } from "./ages";
 export { causeLines, remedyAmong, remedyFor } from "./causes";
-export { NO_SPACE, readHealth, unreadyPods, type Verdict, type Voter } from "./health";
+export { type ClusterHealth, NO_SPACE, readHealth, unreadyPods, type Voter } from "./health";
 export { HealthCheck, mayVote, votingHealth } from "./health-check";
 export { addLearner, letJoin, notJoined, promote } from "./joining";
 export { isSplit, LeaderWatch, mayHideQuorum, splitAdvice, withSplitAdvice } from "./leaderless";

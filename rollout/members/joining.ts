@@ -14,8 +14,8 @@ import { tryStop } from "./stop";
 export async function addLearner(health: HealthCheck, ordinal: number, found: Members): Promise<string | undefined> {
   const { cluster } = health;
   const { etcd } = cluster.ports;
-  const obstacle = await health.problem();
-  if (obstacle) return obstacle;
+  const problem = await health.problem();
+  if (problem) return problem;
   health.forget();
   // While a downgrade is enabled, etcd lets no new member join. The update enables it again if it is still needed.
   const own = others(found, ordinal).filter(({ ready }) => ready);
@@ -48,8 +48,8 @@ export function notJoined(pod: LivePod | undefined): string {
 /** Gives a vote to a learner that has caught up. Returns what there is to wait for; undefined if it votes. */
 export async function promote(health: HealthCheck, ordinal: number, found: Members): Promise<string | undefined> {
   const { cluster } = health;
-  const obstacle = (await health.problem()) ?? (await lagOf(cluster, ordinal, found));
-  if (obstacle) return obstacle;
+  const problem = (await health.problem()) ?? (await lagOf(cluster, ordinal, found));
+  if (problem) return problem;
   health.forget();
   const { id } = memberAt(cluster, ordinal, found.members)!;
   await cluster.askAny(others(found, ordinal), (address) => cluster.ports.etcd.promote(address, id, CALL_DEADLINE_MS));

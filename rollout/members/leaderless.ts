@@ -1,6 +1,6 @@
 import { electionTimes } from "../../config";
 import { type Cluster, DeadlineError } from "../cluster";
-import { ANY_FAILURE, type LivePod, tolerate, type Vitals } from "../ports";
+import { ANY_FAILURE, type LivePod, type PublicStatus, tolerate } from "../ports";
 import { mayVote } from "./health-check";
 
 /*
@@ -43,7 +43,7 @@ export class LeaderWatch {
     const pods = [...own, ...old];
     const askedAt = cluster.ports.clock.monotonic();
     // The status of a pod lags behind its process, so all are asked.
-    const answers = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(tolerate("no-answer"))));
+    const answers = await Promise.all(pods.map((pod) => cluster.publicStatus(pod).catch(tolerate("no-answer"))));
     const having = (hasLeader: boolean | undefined): LivePod[] =>
       pods.filter((_, index) => answers[index]?.hasLeader === hasLeader);
     return {
@@ -56,12 +56,12 @@ export class LeaderWatch {
   }
 
   /** Every new leader commits an entry. So a member that has applied none between two looks has followed nobody in between. */
-  private leaderlessSince({ name, uid }: LivePod, vitals: Vitals | undefined): number {
-    if (vitals?.hasLeader !== false || vitals.activity) {
+  private leaderlessSince({ name, uid }: LivePod, publicStatus: PublicStatus | undefined): number {
+    if (publicStatus?.hasLeader !== false || publicStatus.activity) {
       this.first.delete(name);
       return Number.POSITIVE_INFINITY;
     }
-    const { applied } = vitals;
+    const { applied } = publicStatus;
     const first = this.first.get(name);
     if (first?.uid !== uid || first.applied !== applied)
       this.first.set(name, { uid, applied, at: this.cluster.ports.clock.monotonic() });

@@ -2,7 +2,7 @@ import { hasPeerService } from "../../config";
 import { type Cluster, FatalError, type Journal } from "../cluster";
 import type { LivePod } from "../ports";
 import { CACHED_MS, cachedForMs, waitOut } from "./ages";
-import type { Verdict, Voter } from "./health";
+import type { ClusterHealth, Voter } from "./health";
 import type { HealthCheck } from "./health-check";
 import { allReport, awaitDialled, missingLinksOf, reportsPeers } from "./links";
 import { cannotDial, notForwarding } from "./renewals";
@@ -22,7 +22,7 @@ const REDIAL_MS = 4000;
  */
 export async function moveLeader(
   health: HealthCheck,
-  step: { member: string; heir: string },
+  step: { member: string; successor: string },
   journal: Journal,
   pod?: LivePod,
 ): Promise<string | undefined> {
@@ -32,7 +32,7 @@ export async function moveLeader(
     if (typeof handover !== "object") return handover;
     const stalled = await handOver(cluster, handover, journal);
     if (stalled.length === 0) return undefined;
-    const reason = `${step.member} has taken the leadership back: ${cannotDial(stalled, step.heir)}`;
+    const reason = `${step.member} has taken the leadership back: ${cannotDial(stalled, step.successor)}`;
     // Each handover may drop writes.
     if (attempt === 2) throw new FatalError("ETCD_QUORUM_AT_RISK", reason);
     cluster.ports.report.progress?.(reason);
@@ -64,7 +64,7 @@ interface Handover {
 /** Waits until the next leader can take over. Otherwise the result is that of `moveLeader`. */
 async function prepare(
   health: HealthCheck,
-  { member, heir }: { member: string; heir: string },
+  { member, successor }: { member: string; successor: string },
   pod: LivePod | undefined,
 ): Promise<Handover | string | undefined> {
   const { cluster } = health;
@@ -72,12 +72,13 @@ async function prepare(
   if (typeof verdict === "string") return verdict;
   if ((verdict.leader ?? member) !== member) return undefined;
   const { voters = [], leaderId } = verdict;
-  const [asked, to] = [member, heir].map((name) => voters.find((voter) => voter.pod.name === name));
+  const [asked, to] = [member, successor].map((name) => voters.find((voter) => voter.pod.name === name));
   const from = pod && leaderId ? { id: leaderId, pod } : asked;
-  if (!from || !to) return `${heir} cannot take over`;
+  if (!from || !to) return `${successor} cannot take over`;
   const handover = { from, to, followers: [from, ...voters.filter((voter) => voter !== to && voter !== asked)] };
-  const obstacle = (await missingLinksOf(cluster, verdict, heir)) ?? (await missingDials(health, verdict, handover));
-  if (obstacle) return obstacle;
+  const problem =
+    (await missingLinksOf(cluster, verdict, successor)) ?? (await missingDials(health, verdict, handover));
+  if (problem) return problem;
   const now = await health.ask();
   if (typeof now === "string") return now;
   const isSame = now.leaderId === leaderId && now.voters?.some((voter) => voter.pod.uid === to.pod.uid);
@@ -86,7 +87,7 @@ async function prepare(
 
 async function missingDials(
   health: HealthCheck,
-  { members }: Verdict,
+  { members }: ClusterHealth,
   { to, followers }: Handover,
 ): Promise<string | undefined> {
   const { cluster } = health;
@@ -112,7 +113,8 @@ async function missingDials(
  * again, which gives every lease its full time. Returns those that could not dial.
  */
 async function handOver(cluster: Cluster, { from, to, followers }: Handover, journal: Journal): Promise<string[]> {
-  const move = (leader: Voter, heir: Voter): Promise<void> => moveLeaderWithoutDials(cluster, leader, heir, journal);
+  const move = (leader: Voter, successor: Voter): Promise<void> =>
+    moveLeaderWithoutDials(cluster, leader, successor, journal);
   await move(from, to);
   const stalled = await notForwarding(cluster, followers);
   if (stalled.length > 0) await move(to, from);

@@ -3,13 +3,13 @@ import { FOREIGN_TEMPLATE, TEMPLATE_HASH } from "../../manifests";
 import { type Cluster, overdue } from "../cluster";
 import { expected } from "../ports";
 import { awaitCaches } from "./ages";
-import type { Verdict, Voter } from "./health";
+import type { ClusterHealth, Voter } from "./health";
 
 /**
  * Agreeing on a leader proves only the connections to that leader. Two followers that were restarted shortly after each other
  * have none until DNS caches forget the old address of one of them.
  */
-function followers({ voters = [], leaderId }: Verdict): Voter[] {
+function followers({ voters = [], leaderId }: ClusterHealth): Voter[] {
   return voters.filter(({ id }) => id !== leaderId);
 }
 
@@ -22,13 +22,17 @@ function pairsOf(voters: Voter[]): Pair[] {
 const has = (pair: Pair, name: string): boolean => pair.some(({ pod }) => pod.name === name);
 
 /** Which voters this one is not connected to; undefined if there are none. */
-export function missingLinksOf(cluster: Cluster, verdict: Verdict, name: string): Promise<string | undefined> {
+export function missingLinksOf(cluster: Cluster, verdict: ClusterHealth, name: string): Promise<string | undefined> {
   const pairs = pairsOf(followers(verdict)).filter((pair) => has(pair, name));
   return missingLinks(cluster, pairs);
 }
 
 /** Which of the other voters are not connected to each other; undefined if all are. */
-export function missingLinksWithout(cluster: Cluster, verdict: Verdict, name: string): Promise<string | undefined> {
+export function missingLinksWithout(
+  cluster: Cluster,
+  verdict: ClusterHealth,
+  name: string,
+): Promise<string | undefined> {
   const pairs = pairsOf(followers(verdict)).filter((pair) => !has(pair, name));
   return missingLinks(cluster, pairs);
 }
@@ -96,7 +100,11 @@ export function awaitDialled(
 }
 
 /** With two voters, writes pause until the restarted one finds the other again. So it must resolve that before it stops. */
-export async function awaitPeerResolvable(cluster: Cluster, { voters = [] }: Verdict, name: string): Promise<void> {
+export async function awaitPeerResolvable(
+  cluster: Cluster,
+  { voters = [] }: ClusterHealth,
+  name: string,
+): Promise<void> {
   const [member, other] = [voters.find(({ pod }) => pod.name === name), voters.find(({ pod }) => pod.name !== name)];
   if (voters.length !== 2 || !member || !other || !reportsPeers(member)) return;
   await awaitDialled(cluster, [member], other, RESOLVED_WITHIN_MS);

@@ -18,8 +18,8 @@ export interface Leaving extends Pick<Member, "id" | "name" | "isLearner"> {
  */
 export async function removeMember(health: HealthCheck, member: Leaving, pods: LivePod[]): Promise<string | undefined> {
   const { cluster } = health;
-  const obstacle = member.isLearner ? undefined : await prepare(health, member);
-  if (obstacle) return obstacle;
+  const problem = member.isLearner ? undefined : await prepare(health, member);
+  if (problem) return problem;
   health.forget();
   const others = pods.filter(({ name }) => name !== member.name);
   await cluster.askAny(others, (address) => cluster.ports.etcd.removeMember(address, member.id, CALL_DEADLINE_MS));

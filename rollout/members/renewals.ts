@@ -1,6 +1,6 @@
 import { CALL_DEADLINE_MS, type Cluster } from "../cluster";
 import { tolerate } from "../ports";
-import type { Verdict, Voter } from "./health";
+import type { ClusterHealth, Voter } from "./health";
 
 /*
  * The renewal of a lease does not go through raft. A follower dials the leader's peer URL for it, so the connection that
@@ -18,7 +18,7 @@ export async function notForwarding(cluster: Cluster, followers: Voter[]): Promi
 /** Why the clients of a member could lose their leases if they had to move to the others; undefined if they would not. */
 export async function stalledRenewalsWithout(
   cluster: Cluster,
-  { voters = [], leaderId, leader = "the leader" }: Verdict,
+  { voters = [], leaderId, leader = "the leader" }: ClusterHealth,
   name: string,
 ): Promise<string | undefined> {
   const staying = voters.filter(({ id, pod }) => id !== leaderId && pod.name !== name);

@@ -80,7 +80,7 @@ const CONSEQUENCES: Record<Effect, { restarts: boolean; pauses: "never" | "witho
 };
 
 /** The cost of an update that a preview cannot plan. `running`: whether there are members that it could restart. */
-export function unforeseenCost(running: boolean): Cost {
+export function unknownCost(running: boolean): Cost {
   return { ...costOf([]), mayBeMore: running, cutsOff: { workloads: [], unseenClients: running } };
 }
 

@@ -66,9 +66,9 @@ function orderLines(group: (RollingStep & PlanStep)[]): string[] {
   const down = group.flatMap((step) => (step.isDown ? step.member! : []));
   if (down.length > 1 && down.length === membersOf("restart").length) return [`${down.join(", ")} at once`];
   const turns = membersOf("restart").map((member, index, all) => {
-    const heir = moves.find((step) => step.member === member)?.heir;
+    const successor = moves.find((step) => step.member === member)?.successor;
     const then = index > 0 && index === all.length - 1 ? "then " : "";
-    return `${then}${member}${heir ? ` (the leader; hands over to ${heir})` : ""}`;
+    return `${then}${member}${successor ? ` (the leader; hands over to ${successor})` : ""}`;
   });
   const urls = isDeepStrictEqual(membersOf("register-final"), membersOf("restart"))
     ? [`the peer URL of each changes to ${peerScheme(group[0]!.rolling.to)}`]

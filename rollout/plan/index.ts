@@ -19,7 +19,7 @@ export {
   type Lockout,
   lossWarnings,
   needsEveryVoter,
-  unforeseenCost,
+  unknownCost,
 } from "./cost";
 export { displayText, rollingRestartsIn, stepLines } from "./display";
 export { leaseRisks } from "./leases";

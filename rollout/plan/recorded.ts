@@ -48,7 +48,7 @@ export function recordedPass(step: PlanStep): string | undefined {
 
 /** The step without its label. It never has a password. */
 export function recordedWords(step: PlanStep): string {
-  if (step.kind === "move-leader") return `move leadership from ${step.member} to ${step.heir}`;
+  if (step.kind === "move-leader") return `move leadership from ${step.member} to ${step.successor}`;
   switch (step.during) {
     case undefined:
       return singleWords(step);

@@ -134,7 +134,7 @@ export interface EtcdPort {
   /** ID of the member that runs in the pod, in hexadecimal. A member reports it even before it serves clients. */
   identity(pod: PodAddress, deadlineMs: number): Promise<string>;
   /** As `identity`, with more facts that a member reports even if it refuses every client. */
-  vitals(pod: PodAddress, deadlineMs: number): Promise<Vitals>;
+  publicStatus(pod: PodAddress, deadlineMs: number): Promise<PublicStatus>;
   /** IDs of the members to which the one in this pod is connected. Of two connected members, one may not report it. */
   peers(pod: PodAddress, deadlineMs: number): Promise<string[]>;
   /** By ID of the peer: the sum of the round trips that the member in this pod has measured with its probes, in seconds. */
@@ -153,7 +153,7 @@ export interface EtcdPort {
 }
 
 /** Facts that a member reports without TLS and without authentication. */
-export interface Vitals {
+export interface PublicStatus {
   /** Member ID in hexadecimal. */
   id: string;
   leads: boolean;

@@ -16,7 +16,7 @@ export type FailureKind =
   | "other";
 
 /** What the API server has against an object. */
-export interface Objection {
+export interface ApiRejection {
   /** In its own words, for people. */
   text: string;
   /** Absent for any other rule, such as that of a webhook. */
@@ -49,7 +49,7 @@ const CODES: Record<FailureKind, FailureCode> = {
 /** A failed call of a port. The engine decides by `kind`; the message is for people. */
 export class Failure extends CodedError {
   /** Present if the API server has refused an object. */
-  objection?: Objection;
+  rejection?: ApiRejection;
   /** Present if a member had no disk space for the call. */
   isDiskFull?: true;
 

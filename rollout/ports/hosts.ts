@@ -78,7 +78,7 @@ export interface Takeover {
   /** What is not kept. */
   warnings?: string[];
   /** The names that the members' flags demand of certificates, for those that the program issues. */
-  demandedNames?: ArgumentEdit[];
+  requiredNames?: ArgumentEdit[];
   /** What the members' programs say, by host. */
   versions?: Record<string, string>;
 }

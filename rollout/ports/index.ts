@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { EtcdPort, EtcdUser } from "./etcd";
-import type { Objection } from "./failure";
+import type { ApiRejection } from "./failure";
 import type { HostsCertificates, HostsLock, HostsPort, ProgramExit, SnapshotsPort } from "./hosts";
 import type { LivePod, LiveWorkload, PlatformPorts, SecretMaterial, Unscaled } from "./platform";
 import type { ReportPort } from "./report";
@@ -46,7 +46,7 @@ export interface Listed extends KubeObject {
   /** Of a Pod: the containers that have failed and do not run again, by name. */
   exits?: Record<string, ProgramExit>;
   /** Of a warning Event. */
-  objection?: Objection;
+  rejection?: ApiRejection;
 }
 
 /** Fields as a tree, in the format `FieldsV1`. */
@@ -234,7 +234,7 @@ export const PLAIN_READS = {
     "authentication",
     "probe",
     "identity",
-    "vitals",
+    "publicStatus",
     "peers",
     "roundTrips",
     "forwards",

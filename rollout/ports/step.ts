@@ -25,7 +25,7 @@ interface Affects {
   onHosts?: boolean;
 }
 
-export type MoveLeader = { kind: "move-leader"; member: string; heir: string };
+export type MoveLeader = { kind: "move-leader"; member: string; successor: string };
 
 /** One restart of every member, one at a time. */
 export interface RollingRestart {

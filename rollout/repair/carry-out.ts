@@ -168,8 +168,8 @@ class RepairRestarter {
   private async restart(pod: LivePod, workload: LiveWorkload, left: number): Promise<void> {
     const { clock } = this.cluster.ports;
     const { members } = this;
-    await this.demandVolume(pod);
-    const before = await this.cluster.despiteOutage(() => this.cluster.vitals(pod).catch(tolerate("no-answer")));
+    await this.assertVolume(pod);
+    const before = await this.cluster.despiteOutage(() => this.cluster.publicStatus(pod).catch(tolerate("no-answer")));
     const wasLeader = before?.leads === true;
     if (wasLeader) this.journal.leads(pod.name);
     const step = rollingStep(this.rolling, { kind: "restart", member: pod.name });
@@ -182,7 +182,7 @@ class RepairRestarter {
     this.journal.note(step, "RestartEtcdPods", detail, { member: pod.name, durationMs, wasLeader });
   }
 
-  private async demandVolume({ ordinal }: LivePod): Promise<void> {
+  private async assertVolume({ ordinal }: LivePod): Promise<void> {
     const [sign] = await claimSign(this.cluster, ordinal);
     if (sign) throw new FatalError("ETCD_TRUST_BROKEN", `no further member is restarted: ${sign}`);
   }
@@ -204,7 +204,7 @@ class RepairRestarter {
       if (pod.uid === uid) return "its old pod is still there";
       if (pod.revision !== revision) return `it came back on revision ${pod.revision} instead of ${revision}`;
       // Its startup probe fails until other members accept it. The metrics port answers before that.
-      const found = await this.cluster.vitals(pod).catch(tolerate("no-answer"));
+      const found = await this.cluster.publicStatus(pod).catch(tolerate("no-answer"));
       return found ? { done: found.id } : withAdvice(this.cluster, pod, "its process does not answer yet");
     });
     if (before === undefined || before === id) return;

@@ -4,7 +4,7 @@ import { missingRightsProblem } from "../checks";
 import { type Cluster, isOnKubernetes, type Observation } from "../cluster";
 import { claimName, hasNoData, lostMember, PEER_SCHEME, withAdvice } from "../data";
 import { NO_SPACE } from "../members";
-import { type LivePod, type Right, tolerate, type Vitals } from "../ports";
+import { type LivePod, type PublicStatus, type Right, tolerate } from "../ports";
 import { hasImage, imageOf, isDown } from "../restarts";
 
 /** The right that only a repair needs: while members refuse each other, a PodDisruptionBudget allows no eviction. */
@@ -47,12 +47,14 @@ async function memberSigns(observation: Observation): Promise<string[]> {
   const found = await Promise.all(
     pods
       .filter(({ name }) => name !== lost)
-      .map(async (pod) => ({ pod, vitals: await cluster.vitals(pod).catch(tolerate("no-answer")) })),
+      .map(async (pod) => ({ pod, publicStatus: await cluster.publicStatus(pod).catch(tolerate("no-answer")) })),
   );
-  const releases = found.flatMap(({ vitals }) => (vitals?.version === undefined ? [] : [minorOf(vitals.version)]));
+  const releases = found.flatMap(({ publicStatus }) =>
+    publicStatus?.version === undefined ? [] : [minorOf(publicStatus.version)],
+  );
   // The template gets another release only after the steps that prepare the cluster for it.
   const prepared = releases.includes(minorOf(spec.version)) || hasImage(observation, spec.image);
-  const signs = found.map(({ pod, vitals }) => podSigns(observation, pod, vitals, prepared));
+  const signs = found.map(({ pod, publicStatus }) => podSigns(observation, pod, publicStatus, prepared));
   return [...claims.flat(), ...new Set(signs.flat())];
 }
 
@@ -75,7 +77,12 @@ export async function claimSign(cluster: Cluster, ordinal: number): Promise<stri
  * `prepared`: whether the cluster was prepared for the spec's release. After an interrupted change of version, members
  * run the release next to it, and may start on the spec's.
  */
-function podSigns(observation: Observation, pod: LivePod, found: Vitals | undefined, prepared: boolean): string[] {
+function podSigns(
+  observation: Observation,
+  pod: LivePod,
+  found: PublicStatus | undefined,
+  prepared: boolean,
+): string[] {
   if (hasNoData(pod)) return [`${pod.name}: ${withAdvice(observation.cluster, pod)}`];
   if (!found) return foreignSigns(observation, pod);
   const { version: wanted } = observation.cluster.spec;

@@ -1,7 +1,7 @@
 import { type Alias, certificateName, heldSecretName } from "../../config";
 import { CERT_MANAGER, holdsServer, type MemberTls } from "../../manifests";
 import { ISSUED_FOR, refreshMounts } from "../certificates";
-import { demandSecretRights } from "../checks";
+import { assertSecretPermissions } from "../checks";
 import {
   type Cluster,
   type Journal,
@@ -56,8 +56,8 @@ export async function expiredMounts(observation: KubeObservation, known?: Map<st
     if (!exists && secretName === heldSecretName(cluster.spec) && holdsServer(cluster.spec, liveTls)) return [];
     if (exists && !(await hasExpired(cluster, secretName))) return [];
     // An issuer that has let a certificate expire may be the reason why the config has left it.
-    const isGivenUp = exists && !secretsFor(cluster.spec.tls, alias).includes(secretName);
-    if (!isGivenUp && (await isRenewed(cluster, secretName, alias))) return [];
+    const mayDeleteUnreachable = exists && !secretsFor(cluster.spec.tls, alias).includes(secretName);
+    if (!mayDeleteUnreachable && (await isRenewed(cluster, secretName, alias))) return [];
     const source = await sourceOf(observation, others);
     return exists || source.from !== undefined ? [{ alias, secretName, ...source }] : [];
   };
@@ -91,7 +91,7 @@ async function sourceOf(observation: Observation, others: string[]) {
  */
 export async function previewMounts(observation: KubeObservation, when: RenewalPhase) {
   const found = await expiredMounts(observation);
-  if (found.length > 0) await demandSecretRights(observation.cluster);
+  if (found.length > 0) await assertSecretPermissions(observation.cluster);
   const due = found.filter(({ from, ready }) => from && (when === "before certificates") === (ready !== undefined));
   return { found: found.length > 0, steps: due.map(renewStep) };
 }

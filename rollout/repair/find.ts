@@ -244,7 +244,7 @@ export async function repairOrder({ cluster, pods }: Observation, names: string[
     left.map(async (pod) => {
       // A process that has just started may be part of the quorum before its pod is ready.
       if (!pod.ready || pod.terminating) return pod.running ? 0 : -1;
-      return (await cluster.vitals(pod).catch(tolerate("no-answer")))?.leads ? 2 : 1;
+      return (await cluster.publicStatus(pod).catch(tolerate("no-answer")))?.leads ? 2 : 1;
     }),
   );
   const turnOf = new Map(left.map(({ name }, index) => [name, turns[index]!]));

@@ -24,7 +24,7 @@ export {
   requestText,
   unused,
 } from "./request";
-export type { Obstacle } from "./review";
+export type { RequestProblem } from "./review";
 export { type Case, declineStep, skipWarning } from "./review";
 export {
   type Asking,

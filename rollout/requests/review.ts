@@ -3,13 +3,13 @@ import type { PlanStep } from "../plan";
 import { type Entry, entryFor, type Ledger } from "./ledger";
 import { anew, type Request, requestProblem, requestText, unused } from "./request";
 
-export interface Obstacle extends RuleAndFix {
+export interface RequestProblem extends RuleAndFix {
   /** Whether the request names the wrong member, so that asking again cannot help. The fix says what to name instead. */
   isWrongMember?: true;
 }
 
 /** What an operation says about a request for it. */
-export interface Case<Problem extends Obstacle = Obstacle> {
+export interface Case<Problem extends RequestProblem = RequestProblem> {
   /** Whether an interrupted update has begun to carry it out. */
   isBegun: boolean;
   /** Whether the cluster has the fault that the request is for. */
@@ -17,10 +17,10 @@ export interface Case<Problem extends Obstacle = Obstacle> {
   /** The member that the cluster's state points to, if the request names another one. */
   meant?: string | undefined;
   /** Why it cannot be carried out now. */
-  obstacle(): Promise<Problem | undefined>;
+  problem(): Promise<Problem | undefined>;
 }
 
-export interface Verdict {
+export interface RequestDecision {
   isDue: boolean;
   /** The entry for the ledger, if this update declines the request. */
   declined?: Entry;
@@ -29,7 +29,7 @@ export interface Verdict {
 
 const FINAL = "No later update acts on this value";
 
-const OF_UNKNOWN_AGE: Obstacle = {
+const OF_UNKNOWN_AGE: RequestProblem = {
   rule: "the stack's state is newer than the cluster, so the value may be an old one, or copied from another config",
   fix: "Check that it is meant for this cluster",
 };
@@ -38,18 +38,23 @@ const OF_UNKNOWN_AGE: Obstacle = {
  * Decides on a request. One that cannot be carried out is declined, not refused: a refusal records nothing, and a scheduled
  * update would carry the request out as soon as the obstacle is gone. `hasState`: whether the last config is known.
  */
-export async function judge(request: Request, found: Case, ledger: Ledger, hasState: boolean): Promise<Verdict> {
+export async function judge(
+  request: Request,
+  found: Case,
+  ledger: Ledger,
+  hasState: boolean,
+): Promise<RequestDecision> {
   if (found.isBegun) return { isDue: true };
   const entry = entryFor(ledger, request);
   if (entry) return { isDue: false, warning: usedWarning(entry, ledger, found) };
   const isMeant = hasState || found.isCalledFor || followsAdvice(request, ledger);
-  const obstacle = isMeant ? await found.obstacle() : OF_UNKNOWN_AGE;
-  if (!obstacle) return { isDue: true };
-  const reason = `${obstacle.rule}. ${obstacle.fix}`;
-  const warning = obstacle.isWrongMember
+  const problem = isMeant ? await found.problem() : OF_UNKNOWN_AGE;
+  if (!problem) return { isDue: true };
+  const reason = `${problem.rule}. ${problem.fix}`;
+  const warning = problem.isWrongMember
     ? notCarriedOut(request, reason, FINAL)
     : skipWarning(request, ledger, reason, found.meant);
-  return { isDue: false, declined: { ...request, declined: obstacle.rule }, warning };
+  return { isDue: false, declined: { ...request, declined: problem.rule }, warning };
 }
 
 /** Whether it is the new value that the warning about a declined one asks for. */

@@ -53,7 +53,7 @@ export interface RequestRule<P extends Ports = Ports> {
   /** Whether the update goes on although members are down, because this brings them back. */
   mends?(review: Review, observation: Observation<P>): boolean;
   /** Throws `Refusal` if the value was used, and only a new one can bring the members back. */
-  demandUnused?(asking: Asking<P>): void;
+  assertUnused?(asking: Asking<P>): void;
 }
 
 /** Reviews the requests of these kinds, in their order. */
@@ -73,7 +73,7 @@ export async function reviewRequests(
   });
   for (const { rule, asking } of asked) await (rule.isTooEarly(asking) ? passOver : decide)(rule, asking);
   if (rules.some((rule) => rule.mends?.(review, observation))) return review;
-  for (const { rule, asking } of asked) rule.demandUnused?.(asking);
+  for (const { rule, asking } of asked) rule.assertUnused?.(asking);
   if (review.declined.length === 0) return review;
   const ready = pods.filter((pod) => pod.ready && !pod.terminating);
   return { ...review, ends: !members || ready.length < cluster.spec.replicas };

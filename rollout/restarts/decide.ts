@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Verdict } from "../members";
+import type { ClusterHealth } from "../members";
 import type { RestartAction } from "../plan";
 import type { LivePod, LiveWorkload, Member } from "../ports";
 import { type NextStep, nextStep, type RestartState, type RestartTarget } from "./next-step";
@@ -17,7 +17,7 @@ export interface RestartObservation {
   /** The only member that is down, if a restart may bring it back. */
   down: string | undefined;
   /** The health of all members except `down`. */
-  health: Verdict;
+  health: ClusterHealth;
 }
 
 export type Wait =

@@ -1,7 +1,7 @@
 import { type CodedProblem, type FailureCode, peerUrl, type Scheme } from "../../config";
 import { type Cluster, CORRUPT, lastingProblem, observe, Refusal } from "../cluster";
 import { fixedByRestart, hasLostData, waitsForCertificate, waitsForConfigMap } from "../data";
-import { NO_SPACE, readHealth, remedyAmong, splitAdvice, type Verdict } from "../members";
+import { type ClusterHealth, NO_SPACE, readHealth, remedyAmong, splitAdvice } from "../members";
 import { isFailing } from "./down";
 import { memberStates } from "./member-states";
 import { isCutOff } from "./next-step";
@@ -24,7 +24,7 @@ async function whyUnhealthy(
   cluster: Cluster,
   leaving: string[] | undefined,
   tolerated: string[],
-): Promise<Verdict | undefined> {
+): Promise<ClusterHealth | undefined> {
   const { spec } = cluster;
   const latest = await observe(cluster);
   const down = memberStates(spec, latest).filter(({ ready }) => !ready);
@@ -40,7 +40,7 @@ async function whyUnhealthy(
   return verdict.isHealthy ? undefined : verdict;
 }
 
-function unhealthy(cluster: Cluster, verdict: Verdict): CodedProblem {
+function unhealthy(cluster: Cluster, verdict: ClusterHealth): CodedProblem {
   return {
     code: codeFor(cluster, verdict),
     path: "etcd:name",
@@ -50,13 +50,13 @@ function unhealthy(cluster: Cluster, verdict: Verdict): CodedProblem {
   };
 }
 
-function codeFor(cluster: Cluster, { reasons, alarms = [], seen }: Verdict): FailureCode {
+function codeFor(cluster: Cluster, { reasons, alarms = [], seen }: ClusterHealth): FailureCode {
   if (reasons.length === 1 && alarms.includes(NO_SPACE)) return "ETCD_DATABASE_FULL";
   if (alarms.includes(CORRUPT)) return "ETCD_DATA_CORRUPT";
   return seen?.pods.some(hasLostData) ? cluster.platform.lostDataCode : "ETCD_QUORUM_AT_RISK";
 }
 
-function fixFor(cluster: Cluster, { reasons, alarms = [], seen }: Verdict): string {
+function fixFor(cluster: Cluster, { reasons, alarms = [], seen }: ClusterHealth): string {
   if (reasons.length === 1 && alarms.includes(NO_SPACE))
     return "Set etcd:maintenance.defragment to a new value, or raise etcd:settings.quota. The rest of the update then goes ahead";
   if (alarms.includes(CORRUPT)) return "Do that first, then run this update again";

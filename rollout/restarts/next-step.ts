@@ -56,8 +56,8 @@ export function nextStep(state: RestartState, target: RestartTarget): NextStep |
 }
 
 function turnOf(next: MemberState, { members, leader }: RestartState, target: RestartTarget): RestartAction {
-  const heir = next.name === leader ? transferee(members, next.name) : undefined;
-  if (heir) return { kind: "move-leader", member: next.name, heir: heir.name };
+  const successor = next.name === leader ? transferee(members, next.name) : undefined;
+  if (successor) return { kind: "move-leader", member: next.name, successor: successor.name };
   // If no member is ready, no member can accept the registration.
   const canRegister = members.some(({ ready }) => ready);
   if (canRegister && !hasTargetUrl(next, target)) return { kind: "register-both", member: next.name };
@@ -70,7 +70,7 @@ export function after(state: RestartState, step: RestartAction, target: RestartT
     case "template":
       return { ...state, templateSet: true };
     case "move-leader":
-      return { ...state, leader: step.heir };
+      return { ...state, leader: step.successor };
     default: {
       const age = step.kind === "restart" && createdAfter(state.members);
       const members = state.members.map((each) =>

@@ -62,10 +62,10 @@ export function planRollout(input: PlanInput): Plan {
       of: pending.length,
       reason: pending.length === 1 ? input.reason : undefined,
     };
-    const rehearsed = rehearse(input, state, rolling);
-    state = rehearsed.result;
+    const predicted = planAhead(input, state, rolling);
+    state = predicted.result;
     const intermediate = index < pending.length - 1;
-    rollingRestarts.push({ rolling, intermediate, steps: rehearsed.steps });
+    rollingRestarts.push({ rolling, intermediate, steps: predicted.steps });
   });
   const steps = rollingRestarts.flatMap((planned) => planned.steps);
   return {
@@ -92,7 +92,7 @@ function targetOf({ hashOf, peerUrl }: PlanInput, to: Stage): RestartTarget {
 }
 
 /** Applies the steps of a rolling restart to the state from which it starts. */
-function rehearse(input: PlanInput, { members, leader, templateHash }: RestartResult, rolling: RollingRestart) {
+function planAhead(input: PlanInput, { members, leader, templateHash }: RestartResult, rolling: RollingRestart) {
   const target = targetOf(input, rolling.to);
   const from: RestartState = { members, leader, templateSet: false };
   const { steps: all, state } = allSteps(

@@ -28,12 +28,12 @@ export class RollbackRestarter {
       const pods = await cluster.pods();
       const left = pods.filter((pod) => mustGoBack(pod) && stopped.get(pod.name) !== pod.uid);
       const kept = await Promise.all(left.map((pod) => keepsVolume(cluster, pod)));
-      const obstacle = await this.stopNext(
+      const problem = await this.stopNext(
         left.filter((_, index) => kept[index]),
         pods,
       );
       const coming = [...stopped.keys()].filter((name) => !back.includes(name));
-      if (obstacle || coming.length > 0) return obstacle ?? { done: coming };
+      if (problem || coming.length > 0) return problem ?? { done: coming };
       return (await new HealthCheck(cluster).problem()) ?? { done: [] };
     };
     for (;;) {
@@ -52,8 +52,8 @@ export class RollbackRestarter {
     for (const pod of down.length > 0 ? down : (await this.followersFirst(left)).slice(0, 1)) {
       // Members that are down may be needed for the quorum that a registration takes.
       await (mayVote(pod) ? this.register(pod, all) : this.register(pod, all).catch(tolerate("no-answer")));
-      const obstacle = await tryStop(cluster, { reason: "rollback", pod, workload, journal });
-      if (obstacle) return `${pod.name} cannot restart yet: ${obstacle}`;
+      const problem = await tryStop(cluster, { reason: "rollback", pod, workload, journal });
+      if (problem) return `${pod.name} cannot restart yet: ${problem}`;
       stopped.set(pod.name, pod.uid);
     }
     // An etcd that keeps crashing runs at this moment, and the others may not become ready without it.
@@ -62,8 +62,13 @@ export class RollbackRestarter {
   }
 
   private async followersFirst(pods: LivePod[]): Promise<LivePod[]> {
-    const vitals = await Promise.all(pods.map((pod) => this.cluster.vitals(pod).catch(tolerate("no-answer"))));
-    return [...pods.filter((_, index) => !vitals[index]?.leads), ...pods.filter((_, index) => vitals[index]?.leads)];
+    const publicStatus = await Promise.all(
+      pods.map((pod) => this.cluster.publicStatus(pod).catch(tolerate("no-answer"))),
+    );
+    return [
+      ...pods.filter((_, index) => !publicStatus[index]?.leads),
+      ...pods.filter((_, index) => publicStatus[index]?.leads),
+    ];
   }
 
   /** A member that has served with the new scheme is no longer registered under the former one. */

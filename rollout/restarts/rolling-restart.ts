@@ -29,7 +29,7 @@ import { NO_ANSWER_TIMEOUT_MS } from "./version-steps";
 import { type LiveVersions, readVersions, startProblem } from "./versions";
 
 /** A step, and the observation on which it was decided. */
-interface Turn {
+interface DecidedStep {
   step: RestartAction;
   observed: RestartObservation;
   health: HealthCheck;
@@ -77,7 +77,7 @@ export class RollingRestarter {
     }
   }
 
-  private async nextTurn(): Promise<{ done: Turn | undefined } | string> {
+  private async nextTurn(): Promise<{ done: DecidedStep | undefined } | string> {
     const health = new HealthCheck(this.cluster);
     const observed = await this.observe(health);
     if (observed.health.isHealthy) this.journal.leads(observed.health.leader);
@@ -144,7 +144,7 @@ export class RollingRestarter {
     }
   }
 
-  private perform(turn: Turn): Promise<void> {
+  private perform(turn: DecidedStep): Promise<void> {
     const { step } = turn;
     if (step.kind === "template") return this.setTemplate(turn);
     if (step.kind === "move-leader") return this.moveLeader(step, turn);
@@ -153,7 +153,7 @@ export class RollingRestarter {
 
   /** Tries a step on the observation that has led to it. It can be blocked for minutes, so each further attempt observes again. */
   private attempt<T>(
-    turn: Turn,
+    turn: DecidedStep,
     code: FailureCode,
     what: string,
     act: (observed: RestartObservation) => Promise<{ done: T } | string>,
@@ -165,7 +165,7 @@ export class RollingRestarter {
   }
 
   /** Setting the template restarts no pod, since the update strategy is OnDelete. */
-  private async setTemplate(turn: Turn): Promise<void> {
+  private async setTemplate(turn: DecidedStep): Promise<void> {
     const { cluster, plan } = this;
     const answerDeadline = cluster.ports.clock.monotonic() + NO_ANSWER_TIMEOUT_MS;
     await this.attempt(
@@ -188,7 +188,7 @@ export class RollingRestarter {
   }
 
   /** Registers the member's peer URLs. The call is repeated until it succeeds, because a raft proposal can be dropped. */
-  private async register(step: RestartAction & { member: string }, turn: Turn): Promise<void> {
+  private async register(step: RestartAction & { member: string }, turn: DecidedStep): Promise<void> {
     const { cluster, target } = this;
     const { ordinal } = turn.observed.state.members.find(({ name }) => name === step.member)!;
     const member = turn.observed.members.find(({ name }) => name === step.member)!;
@@ -203,20 +203,20 @@ export class RollingRestarter {
     this.journal.note(rollingStep(this.plan.rolling, step), "RestartEtcdPods");
   }
 
-  private async moveLeader(step: MoveLeader, turn: Turn): Promise<void> {
-    const { member, heir } = step;
+  private async moveLeader(step: MoveLeader, turn: DecidedStep): Promise<void> {
+    const { member, successor } = step;
     // A leader whose pod is not ready would never pass the ordinary check.
     const health = turn.observed.down === member ? votingHealth(this.cluster) : turn.health;
-    await this.cluster.wait("ETCD_QUORUM_AT_RISK", `leadership to move from ${member} to ${heir}`, async () => {
-      const obstacle = await moveLeader(health, step, this.journal);
-      if (obstacle) await this.handleFailingPods(await this.cluster.pods(), false);
-      return obstacle ?? { done: undefined };
+    await this.cluster.wait("ETCD_QUORUM_AT_RISK", `leadership to move from ${member} to ${successor}`, async () => {
+      const problem = await moveLeader(health, step, this.journal);
+      if (problem) await this.handleFailingPods(await this.cluster.pods(), false);
+      return problem ?? { done: undefined };
     });
     this.formerLeader = member;
     this.journal.note(rollingStep(this.plan.rolling, step), "RestartEtcdPods");
   }
 
-  private async restart(member: string, turn: Turn): Promise<void> {
+  private async restart(member: string, turn: DecidedStep): Promise<void> {
     const { pods, health: before } = turn.observed;
     const { spec, ports } = this.cluster;
     const workload = this.workload!;

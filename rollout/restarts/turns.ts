@@ -1,4 +1,4 @@
-import { heirAmong } from "../members";
+import { pickSuccessor } from "../members";
 
 /** The order of members within a rolling restart. */
 
@@ -44,5 +44,5 @@ function inRestartOrder<M extends Candidate>(members: M[], leader: string | unde
 
 /** The member that takes over from the leader. In a rolling restart of pods, that is the one which restarted first. */
 export function transferee<M extends Voter>(members: M[], leader: string): M | undefined {
-  return heirAmong(members.filter((member) => member.name !== leader && member.voter));
+  return pickSuccessor(members.filter((member) => member.name !== leader && member.voter));
 }

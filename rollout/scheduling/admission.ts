@@ -1,16 +1,16 @@
 import { type CheckName, type CodedProblem, codedProblem, type EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
-import { expected, type Objection } from "../ports";
+import { type ApiRejection, expected } from "../ports";
 import { ifAllowed } from "./if-allowed";
 import { judge } from "./named-checks";
-import { type Hindrances, type PodFields, type PodTemplate, unseenWarning } from "./pod";
+import { type PodFields, type PodTemplate, type RestartProblems, unseenWarning } from "./pod";
 import { exceededQuotas, type Quota } from "./quotas";
 
 /** The API server's answer to a dry run: the pod as it would be, or why not. */
 export interface Answer {
   pod?: KubeObject;
-  refusal?: Objection;
+  refusal?: ApiRejection;
   /** The server's message if it could not decide, as when a webhook is down. */
   failure?: string;
   /** Whether the user may not ask. */
@@ -26,14 +26,14 @@ export async function dryRunPod(cluster: KubeCluster, template: PodTemplate): Pr
     const admitted = await ifAllowed(cluster, [right], () => cluster.ports.kube.apply(pod, { dryRun: true }));
     return admitted ? { pod: admitted } : { isForbidden: true };
   } catch (error) {
-    const { objection, kind, message } = expected(error, "forbidden", "invalid", "not-found", "conflict", "other");
+    const { rejection, kind, message } = expected(error, "forbidden", "invalid", "not-found", "conflict", "other");
     // A conflict means that the pod was admitted, and that its name is still taken.
-    if (objection?.rule === "no-dry-run" || kind === "not-found" || kind === "conflict") return {};
-    return objection ? { refusal: objection } : { failure: message };
+    if (rejection?.rule === "no-dry-run" || kind === "not-found" || kind === "conflict") return {};
+    return rejection ? { refusal: rejection } : { failure: message };
   }
 }
 
-export function isOverQuota(refusal: Objection | undefined): boolean {
+export function isOverQuota(refusal: ApiRejection | undefined): boolean {
   return refusal?.rule === "compute-quota" || refusal?.rule === "other-quota";
 }
 
@@ -48,21 +48,21 @@ interface Asked {
 }
 
 /** The named check that a refusal of a dry run belongs to. */
-export function checkOf(refusal: Objection | undefined): CheckName {
+export function checkOf(refusal: ApiRejection | undefined): CheckName {
   if (refusal?.rule === "missing-object") return "objects";
   return isOverQuota(refusal) ? "quota" : "admission";
 }
 
-export function admissionHindrances(spec: EtcdSpec, asked: Asked): Required<Hindrances> {
+export function admissionProblems(spec: EtcdSpec, asked: Asked): Required<RestartProblems> {
   const { answer, quotas = [], present, next } = asked;
   const ofQuotas = judge(spec, "quota", { problems: exceededQuotas(quotas, present, next) });
   if (ofQuotas.problems.length > 0) return ofQuotas;
-  const { problems, warnings } = judge(spec, checkOf(answer.refusal), dryRunHindrances(spec, asked));
+  const { problems, warnings } = judge(spec, checkOf(answer.refusal), dryRunProblems(spec, asked));
   return { problems, warnings: [...ofQuotas.warnings, ...warnings] };
 }
 
 /** Every refusal counts, whatever its words. Those that say nothing about the controller's pod are the exceptions. */
-function dryRunHindrances(spec: EtcdSpec, { answer, quotas, present, next, isPreview }: Asked): Hindrances {
+function dryRunProblems(spec: EtcdSpec, { answer, quotas, present, next, isPreview }: Asked): RestartProblems {
   const { refusal, failure, isForbidden } = answer;
   if (failure) {
     const rule = `Kubernetes cannot admit a member's pod now: ${failure}`;
@@ -86,12 +86,12 @@ function dryRunHindrances(spec: EtcdSpec, { answer, quotas, present, next, isPre
   return refusal.rule === "openshift-scc" ? {} : { problems: [refusedPodProblem(spec, refusal)] };
 }
 
-const FIXES: Partial<Record<NonNullable<Objection["rule"]>, string>> = {
+const FIXES: Partial<Record<NonNullable<ApiRejection["rule"]>, string>> = {
   "pod-security": "Correct etcd:pod: the defaults fit the standard `restricted`",
   "missing-object": "Create it again, or correct etcd:pod",
 };
 
-export function refusedPodProblem({ namespace }: EtcdSpec, { rule, text }: Objection): CodedProblem {
+export function refusedPodProblem({ namespace }: EtcdSpec, { rule, text }: ApiRejection): CodedProblem {
   const fix = rule
     ? (FIXES[rule] ?? "Set etcd:resources to fit, or have the rule of the namespace changed")
     : "Make etcd:pod comply, or have the policy changed";

@@ -3,7 +3,7 @@ import { bytes, type Cluster, FULL, isOnKubernetes } from "../cluster";
 import { readClaim } from "../data";
 import { type LivePod, type MemberStorage, tolerate } from "../ports";
 import { judge } from "./named-checks";
-import type { Hindrances } from "./pod";
+import type { RestartProblems } from "./pod";
 
 /* A defragmentation writes a second copy of the database beside the first. */
 
@@ -82,7 +82,7 @@ export async function startSpaceProblem(
 }
 
 /** An estimate can be wrong, so users can skip it. A host has measured its free space. */
-export function judgeSpace(spec: EtcdSpec, problems: CodedProblem[]): Required<Hindrances> {
+export function judgeSpace(spec: EtcdSpec, problems: CodedProblem[]): Required<RestartProblems> {
   return spec.hosts ? { problems, warnings: [] } : judge(spec, "diskSpace", { problems });
 }
 

@@ -64,9 +64,9 @@ export async function refusedEviction({ ports, spec }: KubeCluster, pod: string)
     await ports.kube.tryEviction(spec.namespace, pod);
     return [];
   } catch (error) {
-    const { objection } = expected(error, "forbidden", "invalid", "not-found", "conflict", "other");
-    if (!objection || objection.rule === "no-dry-run") return [];
-    const rule = `Kubernetes would refuse to evict ${pod}: ${objection.text}`;
+    const { rejection } = expected(error, "forbidden", "invalid", "not-found", "conflict", "other");
+    if (!rejection || rejection.rule === "no-dry-run") return [];
+    const rule = `Kubernetes would refuse to evict ${pod}: ${rejection.text}`;
     return [codedProblem("ETCD_RESTART_BLOCKED", "namespace", spec.namespace, rule, "Have that rule changed")];
   }
 }

@@ -1,6 +1,5 @@
 export { type Answer, checkOf, dryRunPod, isOverQuota, refusedPodProblem } from "./admission";
 export { judgeSpace, shortageOf, startSpaceProblem } from "./disk-space";
-export { findHindrances, whyNotStop } from "./hindrances";
 export { memberPod, withOrdinal } from "./member-pod";
 export { awaitAddedPodObjects, awaitPodObjects, missingObjects } from "./missing-objects";
 export { refuseOrWarn, skips } from "./named-checks";
@@ -9,4 +8,5 @@ export type { PodTemplate, Stop } from "./pod";
 export { readQuotas } from "./quotas";
 export { jobReferences, memberReferences, type Reference } from "./references";
 export { amount, type PodResources, ROUNDING, shownAmount, sum, usage } from "./requests";
+export { findRestartProblems, whyNotStop } from "./restart-problems";
 export { type LabelSelector, selects } from "./selectors";

@@ -1,6 +1,6 @@
 import { type CheckName, describeProblem, type EtcdSpec } from "../../config";
 import { refuse } from "../cluster";
-import { type Hindrances, type Prediction, skipAdvice } from "./pod";
+import { type Prediction, type RestartProblems, skipAdvice } from "./pod";
 
 interface NamedCheck {
   /** When the prediction is wrong, to follow "If". */
@@ -34,8 +34,8 @@ export function skips(spec: EtcdSpec, check: CheckName): boolean {
 export function judge(
   spec: EtcdSpec,
   check: CheckName,
-  { problems = [], warnings = [] }: Hindrances,
-): Required<Hindrances> {
+  { problems = [], warnings = [] }: RestartProblems,
+): Required<RestartProblems> {
   const name = skippedBy(spec, check);
   if (name) {
     const lead = `the update goes ahead despite this problem, because etcd:rollout.skipChecks has \`${name}\``;

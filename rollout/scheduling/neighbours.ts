@@ -7,7 +7,7 @@ import { selects } from "./selectors";
 /** The scheduler's rules that depend on other pods. Each returns why it keeps a pod from a node. */
 
 /** Whether the pod has rules about the pods of its namespace. */
-export function mindsNeighbours(pod: PodFields): boolean {
+export function hasPodAffinity(pod: PodFields): boolean {
   return topologyKeysOf(pod).length > 0;
 }
 

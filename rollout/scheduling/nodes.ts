@@ -11,7 +11,7 @@ export interface Taint {
 }
 
 /** Of a pod, or of the config's `pod`. */
-interface Wishes {
+interface SchedulingRules {
   nodeSelector?: Record<string, string> | undefined;
   affinity?: { nodeAffinity?: unknown } | undefined;
   tolerations?: object[] | undefined;
@@ -29,16 +29,16 @@ export function mayReadNodes(cluster: KubeCluster): Promise<boolean> {
 }
 
 /** Whether the scheduler may put a member on this node, whatever runs there. */
-export function takesMembers(node: KubeObject, pod: Wishes = {}): boolean {
+export function takesMembers(node: KubeObject, pod: SchedulingRules = {}): boolean {
   return isSelected(node, pod) && closedBy(node, pod) === undefined;
 }
 
-export function requiredNodes({ affinity }: Wishes): NodeSelector | undefined {
+export function requiredNodes({ affinity }: SchedulingRules): NodeSelector | undefined {
   const rules = affinity?.nodeAffinity as { requiredDuringSchedulingIgnoredDuringExecution?: NodeSelector } | undefined;
   return rules?.requiredDuringSchedulingIgnoredDuringExecution;
 }
 
-export function isSelected({ metadata }: KubeObject, { nodeSelector = {}, affinity }: Wishes): boolean {
+export function isSelected({ metadata }: KubeObject, { nodeSelector = {}, affinity }: SchedulingRules): boolean {
   return (
     allowsNode(requiredNodes({ affinity }), metadata) &&
     Object.entries(nodeSelector).every(([key, value]) => metadata.labels?.[key] === value)
@@ -46,7 +46,7 @@ export function isSelected({ metadata }: KubeObject, { nodeSelector = {}, affini
 }
 
 /** The first taint that keeps the pod away, or `cordon`. A node that is down has a taint. */
-export function closedBy(node: KubeObject, { tolerations = [] }: Wishes): Taint | "cordon" | undefined {
+export function closedBy(node: KubeObject, { tolerations = [] }: SchedulingRules): Taint | "cordon" | undefined {
   const { unschedulable } = (node.spec ?? {}) as { unschedulable?: boolean };
   // A cordon counts before a controller has added its taint.
   const found = [...(unschedulable ? [CORDON] : []), ...taintsOf(node)].find(

@@ -4,10 +4,10 @@ import type { KubeCluster } from "../cluster";
 import { LIST_VOLUMES, may, readClaim } from "../data";
 import { isAutoscaled, namesNodes, possibleNodes } from "./autoscaler";
 import { ifAllowed } from "./if-allowed";
-import { apartRule, mindsNeighbours, type NodeRule, whyFull } from "./neighbours";
+import { apartRule, hasPodAffinity, type NodeRule, whyFull } from "./neighbours";
 import { NodePods } from "./node-pods";
 import { closedBy, isSelected, READ_NODES } from "./nodes";
-import { type Hindrances, type PodObject, type Prediction, type Stop, skipAdvice, unseenWarning } from "./pod";
+import { type PodObject, type Prediction, type RestartProblems, type Stop, skipAdvice, unseenWarning } from "./pod";
 import { ROUNDING, requestedResources, usage } from "./requests";
 import { allowsNode, type NodeSelector } from "./selectors";
 
@@ -18,7 +18,7 @@ export interface Replacement extends Stop {
 }
 
 /** Why a node does not take a pod. */
-interface Verdict {
+interface NodeProblem {
   node: string;
   why: string;
   fix?: string;
@@ -45,11 +45,11 @@ export async function readOwnNodes(cluster: KubeCluster, stops: Stop[]): Promise
 }
 
 /** Whether the scheduler finds a node for each next pod, one after the other. */
-export async function placementHindrances(
+export async function schedulingProblems(
   cluster: KubeCluster,
   replacements: Replacement[],
   ownNodes: KubeObject[] | undefined,
-): Promise<Hindrances> {
+): Promise<RestartProblems> {
   const other = replacements
     .map(({ next }) => next.spec.schedulerName)
     .find((name) => name && !KUBE_SCHEDULER.includes(name));
@@ -92,9 +92,9 @@ class Scheduler {
     const volume = reach === "unknown" ? undefined : reach;
     const allowed = nodes.filter((node) => allowsNode(volume?.nodeAffinity?.required, node.metadata));
     const whyApart = apartRule(next, nodes, neighbours);
-    const verdicts: Verdict[] = [];
+    const verdicts: NodeProblem[] = [];
     for (const node of [...allowed.filter(isOwn), ...allowed.filter((each) => !isOwn(each))]) {
-      const verdict = whyClosed(next, node) ?? (await this.whyCrowded(replacement, node, whyApart, neighbours));
+      const verdict = whyClosed(next, node) ?? (await this.whyNotSpread(replacement, node, whyApart, neighbours));
       if (verdict) {
         verdicts.push(verdict);
         continue;
@@ -116,12 +116,12 @@ class Scheduler {
     return [];
   }
 
-  private async whyCrowded(
+  private async whyNotSpread(
     replacement: Replacement,
     node: KubeObject,
     whyApart: NodeRule,
     neighbours: PodObject[],
-  ): Promise<Verdict | undefined> {
+  ): Promise<NodeProblem | undefined> {
     const { present, next } = replacement;
     const { name } = node.metadata;
     const apart = whyApart(node);
@@ -168,14 +168,14 @@ class Scheduler {
 function canStay(replacement: Replacement, ownNodes: KubeObject[]): boolean {
   const { present, next } = replacement;
   const node = ownNodes.find(({ metadata }) => metadata.name === present.spec.nodeName);
-  return node !== undefined && !mindsNeighbours(next.spec) && !grows(replacement) && !whyClosed(next, node);
+  return node !== undefined && !hasPodAffinity(next.spec) && !grows(replacement) && !whyClosed(next, node);
 }
 
 function grows({ present, next }: Replacement): boolean {
   return requestedResources(next.spec).some((key) => usage(next.spec, key) > usage(present.spec, key) + ROUNDING);
 }
 
-function whyClosed({ spec }: PodObject, node: KubeObject): Verdict | undefined {
+function whyClosed({ spec }: PodObject, node: KubeObject): NodeProblem | undefined {
   const { name } = node.metadata;
   const lacking = Object.entries(spec.nodeSelector ?? {}).find(([key, value]) => node.metadata.labels?.[key] !== value);
   if (!isSelected(node, spec))
@@ -194,7 +194,7 @@ function whyClosed({ spec }: PodObject, node: KubeObject): Verdict | undefined {
 function noNodeProblem(
   { spec }: KubeCluster,
   member: string,
-  verdicts: Verdict[],
+  verdicts: NodeProblem[],
   { isPinned, hasOther, canAdd }: Record<"isPinned" | "hasOther" | "canAdd", boolean>,
 ): Prediction {
   const named = verdicts.slice(0, NAMED_NODES).map(({ node, why }) => `node ${node} ${why}`);

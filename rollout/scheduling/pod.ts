@@ -63,7 +63,7 @@ export interface Stop {
 export type Prediction = CodedProblem & { skipIf?: string };
 
 /** What one check has found. Problems are definite, and warnings are doubts. */
-export interface Hindrances {
+export interface RestartProblems {
   problems?: Prediction[];
   warnings?: string[];
 }

@@ -7,7 +7,7 @@ import type { PlanStep } from "../plan";
 /** What changes in a Secret. */
 export type Write = "certificate" | "metadata" | undefined;
 
-interface Foreseen {
+interface Predicted {
   /** Those of the source of certificates. */
   steps: PlanStep[];
   /** See `UpdateRequest`. */
@@ -15,7 +15,7 @@ interface Foreseen {
 }
 
 /** For a preview: what the update will have written to a certificate's Secret. It compares with the cluster, not with the last config. */
-export async function comingWrite(cluster: KubeCluster, leaf: LeafSpec, { steps, leaves }: Foreseen): Promise<Write> {
+export async function comingWrite(cluster: KubeCluster, leaf: LeafSpec, { steps, leaves }: Predicted): Promise<Write> {
   const alias = leaf.sameAs ?? leaf.alias;
   const material = await cluster.secret(leaf.secretName);
   if (!material) return "certificate";

@@ -68,7 +68,7 @@ export class RenewedChains {
   ) {}
 
   /** Whether the leaf will be reissued, or the step that finds out. */
-  async foresee(leaf: LeafSpec): Promise<boolean | PlanStep> {
+  async predict(leaf: LeafSpec): Promise<boolean | PlanStep> {
     const ending = await findEnding(this.cluster, leaf, this.bundle);
     if (!ending?.isServed) return false;
     return ending.offered === undefined ? askStep(ending) : this.outlasts(ending.offered, ending);
@@ -103,11 +103,11 @@ export class RenewedChains {
     // Vault refuses a certificate that would outlive its CA, which must not keep updates from everything else.
     const probe = await issueOnce(this.cluster, { ...leaf, issuerRef: ending.ref }).catch(failedStep);
     journal.note(askStep(ending), "CertificateSynced");
-    const obstacle =
+    const problem =
       probe instanceof Error ? `issues no certificate: ${probe.message}` : this.whyNoBetter(probe.certificate, ending);
-    if (obstacle)
-      this.cluster.ports.report.warn?.(`${expiry(ending)}, and ${ending.ref.kind} ${ending.ref.name} ${obstacle}`);
-    return obstacle === undefined;
+    if (problem)
+      this.cluster.ports.report.warn?.(`${expiry(ending)}, and ${ending.ref.kind} ${ending.ref.name} ${problem}`);
+    return problem === undefined;
   }
 
   private whyNoBetter(chain: string, { ca }: Ending): string | undefined {

@@ -52,7 +52,7 @@ export async function checkGivenSecrets(cluster: KubeCluster): Promise<CodedProb
 }
 
 /** As `checkGivenSecrets`. Throws `Refusal`. */
-export async function demandGivenSecrets(cluster: KubeCluster): Promise<void> {
+export async function assertGivenSecrets(cluster: KubeCluster): Promise<void> {
   refuse(await checkGivenSecrets(cluster));
 }
 

@@ -117,7 +117,7 @@ function orEmpty(caFile = ""): string {
 }
 
 /** Throws `Refusal` if the CA of an issuer can be read, and may not sign the names of the spec. Changes nothing. */
-export async function demandPermittedNames({ ports, spec }: KubeCluster, ref: IssuerRef): Promise<void> {
+export async function assertPermittedNames({ ports, spec }: KubeCluster, ref: IssuerRef): Promise<void> {
   // The constraints of a CA also bind one that the update creates below it.
   for (const each of [ref, spec.tls?.issuer?.issuerRef]) {
     const seen = each && (await peekIssuer(ports, spec.namespace, each));

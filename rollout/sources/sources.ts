@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { certificateOf, certificateSource, type EtcdSpec } from "../../config";
-import { demandCertificates } from "../certificates";
+import { assertCertificates } from "../certificates";
 import { readBundle } from "../cluster";
 import { withTrusted } from "../x509";
 import { certManagerRights } from "./cert-manager-rights";
@@ -43,7 +43,7 @@ const written: Pick<CertificateSource, "rights" | "preview" | "sync"> = {
   rights: (spec) => secretRights(spec, ["get", "list", "delete", "create", "patch"]),
   preview: async () => [],
   async sync(cluster, { settled }, journal) {
-    await demandCertificates(cluster, settled);
+    await assertCertificates(cluster, settled);
     journal.condition("CertificateSynced", "every certificate exists");
     return false;
   },

@@ -40,7 +40,7 @@ export async function previewCertificates(
       settled !== undefined && isLeftAlone(previous, certificate) && (await stale(cluster, certificate, settled));
     const failed = failures.flat().includes(certificate);
     const isDue = rotated.includes(certificate) || Boolean(outdated) || failed;
-    const next = isDue || (isLeftAlone(previous, certificate) && (await chains.foresee(certificate)));
+    const next = isDue || (isLeftAlone(previous, certificate) && (await chains.predict(certificate)));
     if (next === true) steps.push(reissueStep(rendered));
     else if (next && !steps.some((step) => isDeepStrictEqual(step, next))) steps.push(next);
   }

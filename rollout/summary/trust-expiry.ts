@@ -14,7 +14,7 @@ import type { Clock } from "../ports";
 import type { PlanReport } from "./plan-report";
 
 /** When the trust ends, and when that was found, in milliseconds since 1970. */
-export interface FoundHorizon {
+export interface FoundTrustExpiry {
   at: number;
   now: number;
 }
@@ -28,7 +28,7 @@ export async function reportTrustExpiry(
   { spec, dryRun, copied }: { spec: EtcdSpec; dryRun?: boolean; copied?: LeafAlias[] },
   terms: LeafTerm[],
   dead: Promise<string[]>,
-): Promise<{ outages: string[]; horizon: FoundHorizon | undefined }> {
+): Promise<{ outages: string[]; horizon: FoundTrustExpiry | undefined }> {
   const lifetimes = withCopies(terms, copied);
   const [now, end] = [ports.clock.now(), holdsUntil(lifetimes)];
   const found = { outages: nearOutages(spec, lifetimes, now), horizon: end && { at: end.at, now } };
@@ -47,7 +47,7 @@ export async function reportTrustExpiry(
 const AHEAD_MS = WARN_MS + 8 * 86_400_000;
 
 /** Whether the stored date, and so the alert, would come too late or without a reason. Other differences are not worth an update. */
-export function isStale(stored: string | undefined, found: FoundHorizon | undefined): boolean {
+export function isStale(stored: string | undefined, found: FoundTrustExpiry | undefined): boolean {
   if (!stored || !found) return false;
   const at = Date.parse(stored);
   return found.at < at || (found.at > at && at - found.now < AHEAD_MS);

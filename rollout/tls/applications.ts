@@ -3,16 +3,16 @@ import { certificateOf, classify, describeProblem, type LeafSpec } from "../../c
 import type { KubeAction, Planning } from "../action";
 import { type Check, kubeCheck } from "../action";
 import {
+  type CaChanges,
   declaredWorkloads,
-  findObstacles,
+  findApplicationProblems,
   findRestart,
   isActedOn,
   type Restart,
   readApplications,
-  readStakes,
+  readCaChanges,
   restartApplication,
   restartStep,
-  type Stakes,
   stampOf,
 } from "../applications";
 import { refuse } from "../cluster";
@@ -29,16 +29,16 @@ import { reissueCertificates } from "./leaves";
 /** Refuses a change of the CA that a declared application would not survive, before anything changes. */
 export const checkApplications: Check<Trust | undefined> = kubeCheck(async (planning, settled) => {
   const { cluster, previous } = planning;
-  const found = await findObstacles(cluster, previous);
+  const found = await findApplicationProblems(cluster, previous);
   if (found.length === 0 && (await caReaders(planning)).length === 0) return {};
   const changes = settled ? await replacesServerCa(planning, settled) : classify(previous, cluster.spec).issuerChanged;
   const readers = await judgeCaReaders(planning, changes ? { settled } : undefined);
-  const obstacles = [...found, ...readers.obstacles];
+  const problems = [...found, ...readers.problems];
   const completes = changes && !cluster.spec.tls?.pauseCAChange;
   refuse(
-    obstacles.filter(({ cutsOff, isCertain }) => isCertain || (cutsOff && completes)).map(({ problem }) => problem),
+    problems.filter(({ cutsOff, isCertain }) => isCertain || (cutsOff && completes)).map(({ problem }) => problem),
   );
-  return { warnings: [...obstacles.map(({ problem }) => describeProblem(problem)), ...readers.warnings] };
+  return { warnings: [...problems.map(({ problem }) => describeProblem(problem)), ...readers.warnings] };
 });
 
 /** Restarts the workloads of `tls.clients[].restart` that have read older files. The input: the CAs that stay. */
@@ -48,7 +48,7 @@ export const restartApplications: KubeAction<Trust | undefined> = {
   readOnly: "assume",
 
   async plan(planning, settled) {
-    const restarts = await foreseeRestarts(planning, settled);
+    const restarts = await predictRestarts(planning, settled);
     const steps: PlanStep[] = [];
     for (const restart of restarts.filter(isActedOn)) {
       const passwords = await newPasswords((await planning.live()).observation, restart.application);
@@ -76,12 +76,12 @@ export const restartApplications: KubeAction<Trust | undefined> = {
     const { cluster, journal } = running;
     if (declaredWorkloads(cluster.spec).length === 0) return;
     const { observation, bundle } = await running.look();
-    const { stakes, due } = await cluster.retry("the applications to be read", async () => {
-      const stakes = await readStakes(observation, { bundle: bundle?.pem ?? "", settled: settled?.pem ?? "" });
+    const { caChanges, due } = await cluster.retry("the applications to be read", async () => {
+      const caChanges = await readCaChanges(observation, { bundle: bundle?.pem ?? "", settled: settled?.pem ?? "" });
       const found = await Promise.all(
-        (await readApplications(cluster)).map((each) => findRestart(cluster, each, stakes)),
+        (await readApplications(cluster)).map((each) => findRestart(cluster, each, caChanges)),
       );
-      return { stakes, due: found.filter((each) => each !== undefined).filter(isActedOn) };
+      return { caChanges, due: found.filter((each) => each !== undefined).filter(isActedOn) };
     });
     // One after the other: certificates that break one application must not reach them all.
     for (const restart of due) {
@@ -89,14 +89,14 @@ export const restartApplications: KubeAction<Trust | undefined> = {
         await changeAccount(observation, change);
         journal.note(accountStep(change), "CertificateSynced");
       }
-      await restartApplication(cluster, restart, stakes);
+      await restartApplication(cluster, restart, caChanges);
       journal.note(restartStep(restart), "CertificateSynced");
       running.forget();
     }
   },
 };
 
-async function foreseeRestarts(planning: Planning<KubePorts>, settled: Trust | undefined): Promise<Restart[]> {
+async function predictRestarts(planning: Planning<KubePorts>, settled: Trust | undefined): Promise<Restart[]> {
   const { cluster, request } = planning;
   const applications = await readApplications(cluster);
   if (applications.length === 0) return [];
@@ -105,9 +105,9 @@ async function foreseeRestarts(planning: Planning<KubePorts>, settled: Trust | u
   const steps = planning.partsOf(reissueCertificates).flatMap((part) => part.steps ?? []);
   const writeOf = (leaf: LeafSpec): Promise<Write> => comingWrite(cluster, leaf, { steps, leaves: request.leaves });
   const isReissued = (await writeOf(certificateOf(cluster.spec.tls, "server")!)) === "certificate";
-  const found = await readStakes(observation, { bundle: bundle?.pem ?? "", settled: staying }, isReissued);
+  const found = await readCaChanges(observation, { bundle: bundle?.pem ?? "", settled: staying }, isReissued);
   const changesCa = found.changesCa || planning.did(copyOldServerCert);
-  const stakes: Stakes = { ...found, changesCa, drops: casNotIn(bundle, settled ?? bundle).length > 0 };
+  const caChanges: CaChanges = { ...found, changesCa, drops: casNotIn(bundle, settled ?? bundle).length > 0 };
   const getsNewCa =
     isReissued && (planning.did(copyOldServerCert) || classify(planning.previous, cluster.spec).issuerChanged);
   const mended = planning.partsOf(repairCaFiles).some(({ steps }) => steps?.length)
@@ -121,7 +121,7 @@ async function foreseeRestarts(planning: Planning<KubePorts>, settled: Trust | u
     const isMended =
       !application.readsBundle && application.leaves.some(({ secretName }) => mended.includes(secretName));
     const getsNewFiles = writes.includes("certificate") || seemsNew || (changesCa && (getsNewCa || isMended));
-    return findRestart(cluster, application, stakes, getsNewFiles);
+    return findRestart(cluster, application, caChanges, getsNewFiles);
   });
   return (await Promise.all(restarts)).filter((each) => each !== undefined);
 }

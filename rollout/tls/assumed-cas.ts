@@ -6,7 +6,7 @@ import type { PlanStep } from "../plan";
 import { expected } from "../ports";
 import { issuersOf } from "../sources";
 import type { Trust } from "../x509";
-import { foreseeCas } from "./foreseen-cas";
+import { predictCas } from "./predicted-cas";
 
 const ASSUMED = "this account cannot see the coming CA, so the plan assumes that it is new";
 
@@ -21,7 +21,7 @@ export async function assumedCas(planning: Planning): Promise<Planned<Trust | un
   const { spec } = cluster;
   const steps = issuersOf(spec).map((issuer): PlanStep => ({ kind: "ask-issuer", issuer }));
   const isSame = previous && isDeepStrictEqual(sourcesOf(previous), sourcesOf(spec));
-  const seen = await unlessHidden(foreseeCas(cluster, request, previous));
+  const seen = await unlessHidden(predictCas(cluster, request, previous));
   if (seen?.trust) return { steps, result: seen.trust };
   if (isSame && bundle) return { steps, result: bundle };
   const coming = { subject: "the new CA", keepsKey: false };

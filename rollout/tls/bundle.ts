@@ -25,7 +25,7 @@ import {
 import type { Trust } from "../x509";
 import { casNotIn, subjectsIn, unionOfKnown, withoutExpired } from "../x509";
 import { assumedCas } from "./assumed-cas";
-import { foreseeCas } from "./foreseen-cas";
+import { predictCas } from "./predicted-cas";
 
 /** Finds the CAs of a spec's certificates. Undefined if a preview cannot know them. */
 export const discoverCas: Action<EtcdSpec, Trust | undefined> = {
@@ -36,7 +36,7 @@ export const discoverCas: Action<EtcdSpec, Trust | undefined> = {
     const { cluster, request, previous } = planning;
     const [outages, { trust: found, warnings }] = await Promise.all([
       toleratedOutages(cluster.withSpec(spec)),
-      foreseeCas(cluster.withSpec(spec), request, previous),
+      predictCas(cluster.withSpec(spec), request, previous),
     ]);
     const trust = found && (await despite(outages, planning, found));
     warnings.push(...(await proveTrust(planning, spec, trust)));
@@ -70,7 +70,7 @@ export const discoverCas: Action<EtcdSpec, Trust | undefined> = {
     const trust = await despite(outages, running, found);
     const warnings = await proveTrust(running, spec, trust, probes);
     // A preview that knows the CAs has warned already.
-    if (warnings.length > 0 && !(await foreseeCas(cluster, running.request, running.previous)).trust)
+    if (warnings.length > 0 && !(await predictCas(cluster, running.request, running.previous)).trust)
       for (const warning of warnings) cluster.ports.report.warn?.(warning);
     return trust;
   },

@@ -3,7 +3,7 @@ import type { KubeObject } from "../../manifests";
 import type { KubeAction, Running, Update } from "../action";
 import { caFileOf, declaredWorkloads, lackingCas, needsCaFile, readApplications, withCas } from "../applications";
 import { refreshApplications } from "../certificates";
-import { demandSecretRights } from "../checks";
+import { assertSecretPermissions } from "../checks";
 import { failedStep } from "../cluster";
 import type { KubePorts } from "../ports";
 import { chainsTo } from "../x509";
@@ -27,7 +27,7 @@ export const repairCaFiles: KubeAction = {
   async plan(planning) {
     if (!servesOldServerCert((await planning.live()).observation)) return {};
     if ((await lackingSecrets(planning)).length === 0) return {};
-    await demandSecretRights(planning.cluster);
+    await assertSecretPermissions(planning.cluster);
     return { steps: [{ kind: "mend-ca-files" }] };
   },
 

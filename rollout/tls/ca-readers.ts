@@ -11,7 +11,7 @@ import {
 } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
 import type { Planning } from "../action";
-import { type Application, type Obstacle, PAUSE_KEY, readApplications, readsOurFiles } from "../applications";
+import { type Application, type ApplicationProblem, PAUSE_KEY, readApplications, readsOurFiles } from "../applications";
 import type { KubePorts } from "../ports";
 import { peekCa } from "../sources";
 import { anchorsOf, certificatesBeyond, certificatesOf, type Trust } from "../x509";
@@ -19,7 +19,7 @@ import { serverLeaf, servesOldServerCert } from "./held-server";
 
 /** What a preview can tell about declared applications that do not mount the trust bundle. */
 export interface CaReaders {
-  obstacles: Obstacle[];
+  problems: ApplicationProblem[];
   warnings: string[];
 }
 
@@ -29,24 +29,24 @@ export async function judgeCaReaders(
   change: { settled: Trust | undefined } | undefined,
 ): Promise<CaReaders> {
   const judged = (await caReaders(planning)).map(async (application): Promise<CaReaders> => {
-    const obstacle =
+    const problem =
       (await otherIssuer(planning, application, change !== undefined)) ??
       (change && (await staleCopy(planning, application, change.settled)));
-    if (obstacle) return { obstacles: [obstacle], warnings: [] };
+    if (problem) return { problems: [problem], warnings: [] };
     return {
-      obstacles: [],
+      problems: [],
       warnings: change && application.getsCaFile ? [await assumption(planning, application)] : [],
     };
   });
   const all = await Promise.all(judged);
-  return { obstacles: all.flatMap(({ obstacles }) => obstacles), warnings: all.flatMap(({ warnings }) => warnings) };
+  return { problems: all.flatMap(({ problems }) => problems), warnings: all.flatMap(({ warnings }) => warnings) };
 }
 
 export async function caReaders({ cluster }: Planning<KubePorts>): Promise<Application[]> {
   return (await readApplications(cluster)).filter((each) => readsOurFiles(each) && !each.readsBundle);
 }
 
-function obstacleOf({ alias, ref }: Application, rule: string, fix: string): Obstacle {
+function problemOf({ alias, ref }: Application, rule: string, fix: string): ApplicationProblem {
   const problem = codedProblem("ETCD_CLIENT_RESTART_FAILED", `${leafPath(alias)}.restart`, ref, rule, fix);
   return { problem, cutsOff: true };
 }
@@ -60,7 +60,7 @@ async function otherIssuer(
   planning: Planning<KubePorts>,
   application: Application,
   changesCa: boolean,
-): Promise<Obstacle | undefined> {
+): Promise<ApplicationProblem | undefined> {
   const { cluster, previous } = planning;
   const { ports, spec } = cluster;
   const leaf = application.leaves.find(({ alias }) => !sharesIssuer(spec.tls, alias));
@@ -72,9 +72,9 @@ async function otherIssuer(
   const differs = own && server ? certificatesBeyond(server, own).length > 0 : undefined;
   if (differs === false) return undefined;
   const rule = `does not use the trust bundle, and Secret ${leaf.secretName} has another issuer than the server certificate, so its ca.crt ${differs ? "lacks" : "may lack"} the members' CA after each renewal`;
-  if (isNew && differs) return { ...obstacleOf(application, rule, mountFirst(planning)), isCertain: true };
+  if (isNew && differs) return { ...problemOf(application, rule, mountFirst(planning)), isCertain: true };
   const fix = `${mountFirst(planning)}, or give it the new CA while ${PAUSE_KEY} is true`;
-  return { ...obstacleOf(application, rule, fix), cutsOff: !previous?.tls?.pauseCAChange };
+  return { ...problemOf(application, rule, fix), cutsOff: !previous?.tls?.pauseCAChange };
 }
 
 function sharesIssuer(tls: TlsSpec | undefined, alias: LeafSpec["alias"]): boolean {
@@ -87,7 +87,7 @@ async function staleCopy(
   planning: Planning<KubePorts>,
   application: Application,
   settled: Trust | undefined,
-): Promise<Obstacle | undefined> {
+): Promise<ApplicationProblem | undefined> {
   const { cluster } = planning;
   const { observation, bundle } = await planning.live();
   const served = observation.liveTls && (await serverLeaf(cluster, observation.liveTls));
@@ -109,9 +109,9 @@ async function staleCopy(
     if (!old.some((ca) => has(text, ca)) || next.some((ca) => has(text, ca))) continue;
     const rule = `does not use the trust bundle, but ${kind} ${name}, which ${isOfMembers ? "never has both CAs" : "has the members' old CA and lacks the new one"}`;
     if (isOfMembers)
-      return { ...obstacleOf(application, rule, mountFirst(planning)), isCertain: !servesOldServerCert(observation) };
+      return { ...problemOf(application, rule, mountFirst(planning)), isCertain: !servesOldServerCert(observation) };
     const fix = `${mountFirst(planning)}. Or, while ${PAUSE_KEY} is true, put the output caBundle there and restart the application`;
-    return obstacleOf(application, rule, fix);
+    return problemOf(application, rule, fix);
   }
   return undefined;
 }

@@ -2,7 +2,7 @@ import { certificateName, certificateOf, classify, type EtcdSpec, heldSecretName
 import { holdsServer, type MemberTls } from "../../manifests";
 import type { KubeAction, Update } from "../action";
 import { declaredWorkloads, readApplications, readsOurFiles } from "../applications";
-import { demandSecretRights } from "../checks";
+import { assertSecretPermissions } from "../checks";
 import { type Cluster, FatalError, isOnKubernetes, type Observation } from "../cluster";
 import type { PlanStep } from "../plan";
 import type { KubePorts, SecretMaterial } from "../ports";
@@ -65,7 +65,7 @@ export const copyOldServerCert: KubeAction = {
   assume: async ({ cluster }) => ({ steps: [heldStep("hold-server", cluster.spec)] }),
 
   async plan({ cluster }) {
-    await demandSecretRights(cluster);
+    await assertSecretPermissions(cluster);
     return { steps: [heldStep("hold-server", cluster.spec)] };
   },
 

@@ -1,7 +1,7 @@
 import { certificateName, certificateOf, certificateSource, type EtcdSpec, ownCertificates } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
 import type { Action, Update } from "../action";
-import { demandSecretRights } from "../checks";
+import { assertSecretPermissions } from "../checks";
 import { hasKubernetes, isOnKubernetes, type Journal, type KubeCluster, type Observation } from "../cluster";
 import type { PlanStep } from "../plan";
 import { findRepair, hasExpired, mountedSecrets } from "../repair";
@@ -56,7 +56,7 @@ async function haveCertificates(cluster: KubeCluster, spec: EtcdSpec): Promise<b
 
 /** The steps of `issueTemporary`. Throws `Refusal` if the user may not write Secrets. */
 export async function temporarySteps(observation: Observation): Promise<PlanStep[]> {
-  if (hasKubernetes(observation)) await demandSecretRights(observation.cluster);
+  if (hasKubernetes(observation)) await assertSecretPermissions(observation.cluster);
   return [...(await mountedSecrets(observation)).keys()].map((secret) => ({ kind: "issue-temporary", secret }));
 }
 

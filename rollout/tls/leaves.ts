@@ -10,7 +10,7 @@ import {
   unusedSecrets,
   writePlaceholders,
 } from "../certificates";
-import { demandSecretRights } from "../checks";
+import { assertSecretPermissions } from "../checks";
 import { guardBootstrap } from "../data";
 import type { PlanStep } from "../plan";
 import type { KubePorts } from "../ports";
@@ -97,7 +97,7 @@ export const copyLeaves: KubeAction = {
   readOnly: "assume",
 
   async plan({ cluster }) {
-    await demandSecretRights(cluster);
+    await assertSecretPermissions(cluster);
     return {};
   },
 

@@ -12,7 +12,7 @@ import { readTrustedCas } from "../cluster";
 import type { KubePorts } from "../ports";
 import { peekCa, peekIssuer, wantedCopy } from "../sources";
 import { casNotIn, certificatesOf, haveSameSigner, issued, oldCaWarnings, type Trust } from "../x509";
-import { foreseeCas } from "./foreseen-cas";
+import { predictCas } from "./predicted-cas";
 
 /** Warns if members will accept the certificates of a CA that the update replaces. The input: the CAs that stay. */
 export const warnOfOldCa: KubeAction<Trust | undefined> = {
@@ -28,8 +28,8 @@ export const warnOfOldCa: KubeAction<Trust | undefined> = {
     if (!ownCertificates(previous?.tls).some((leaf) => hasOtherOrigin(running, leaf))) return;
     const [warning] = await findWarnings(running, settled);
     if (warning === undefined) return;
-    const foreseen = await findWarnings(running, (await foreseeCas(cluster, request, previous)).trust);
-    if (foreseen.length === 0) cluster.ports.report.warn?.(warning);
+    const predicted = await findWarnings(running, (await predictCas(cluster, request, previous)).trust);
+    if (predicted.length === 0) cluster.ports.report.warn?.(warning);
   },
 };
 

@@ -13,7 +13,7 @@ import {
 } from "../restarts";
 import { admitsAlready } from "./admission";
 
-interface Circumstances {
+interface RestartContext {
   /** Before the first rolling restart. */
   observation: Observation;
   rendering: Rendering;
@@ -21,7 +21,7 @@ interface Circumstances {
 }
 
 /** The steps of a walk, with what their restarts are for. */
-export function withPurposes({ rollingRestarts }: Plan, given: Circumstances): PlanStep[] {
+export function withPurposes({ rollingRestarts }: Plan, given: RestartContext): PlanStep[] {
   const running = memberStates(given.rendering.spec, given.observation).map(({ stage }) => stage);
   return rollingRestarts.flatMap((planned, index) => {
     const changesStage = index > 0 || running.some((stage) => !sameStage(stage, planned.rolling.to));
@@ -36,7 +36,7 @@ export function withPurposes({ rollingRestarts }: Plan, given: Circumstances): P
   });
 }
 
-function trustPurposes({ reason }: RollingRestart, given: Circumstances): Purpose[] {
+function trustPurposes({ reason }: RollingRestart, given: RestartContext): Purpose[] {
   if (reason !== "trust-new-ca") return reason ? [{ kind: reason }] : [];
   const found: Purpose[] = [
     ...(hasOtherTrust(given) ? [{ kind: reason }] : []),
@@ -45,11 +45,11 @@ function trustPurposes({ reason }: RollingRestart, given: Circumstances): Purpos
   return found.length > 0 ? found : [{ kind: "prepare" }];
 }
 
-function hasOtherTrust({ observation: { pods }, rendering: { trustRevision } }: Circumstances): boolean {
+function hasOtherTrust({ observation: { pods }, rendering: { trustRevision } }: RestartContext): boolean {
   return pods.some(({ annotations }) => (annotations[TRUST_REVISION] ?? trustRevision) !== trustRevision);
 }
 
-function configPurposes({ reason }: RollingRestart, { previous, rendering: { spec } }: Circumstances): Purpose[] {
+function configPurposes({ reason }: RollingRestart, { previous, rendering: { spec } }: RestartContext): Purpose[] {
   if (!previous) return [];
   const isUpgrade = previous.version !== spec.version;
   const keys = restartingKeys(previous, spec).filter((key) => !isUpgrade || key !== "image");
@@ -64,7 +64,7 @@ function configPurposes({ reason }: RollingRestart, { previous, rendering: { spe
 }
 
 /** What somebody else has done to the members. */
-function foreignPurposes({ observation, previous, rendering: { spec } }: Circumstances): Purpose[] {
+function foreignPurposes({ observation, previous, rendering: { spec } }: RestartContext): Purpose[] {
   const { workload, pods, editedBy } = observation;
   if (editedBy === "account") return [{ kind: "keys", keys: ["pod.serviceAccountName"] }];
   if (editedBy === "admission") return [{ kind: "admission", workload: workload!.kind }];
@@ -77,7 +77,7 @@ function foreignPurposes({ observation, previous, rendering: { spec } }: Circums
 }
 
 /** Neither the config nor an edit explains the restarts, as after an interrupted update. */
-function leftOver({ steps }: PlannedRestart, given: Circumstances): Purpose {
+function leftOver({ steps }: PlannedRestart, given: RestartContext): Purpose {
   if (hasOtherTrust(given)) return { kind: "load-bundle" };
   return { kind: steps.some(({ kind }) => kind === "template") ? "config" : "finish" };
 }

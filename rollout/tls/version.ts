@@ -46,7 +46,7 @@ export const afterVersion: Action<VersionStep[]> = {
   async run(running, left) {
     const cluster = wantedCluster(running.request, await running.look());
     await settleVersion(cluster, left, running.journal);
-    await demandStarted(cluster, running.previous);
+    await assertStarted(cluster, running.previous);
   },
 };
 
@@ -54,7 +54,7 @@ export const afterVersion: Action<VersionStep[]> = {
  * Fails if no member has got as far as starting another minor release. Otherwise Pulumi would record that release, and the way
  * back would count as a downgrade, which needs an answer of the members.
  */
-async function demandStarted(cluster: Cluster, previous: EtcdSpec | undefined): Promise<void> {
+async function assertStarted(cluster: Cluster, previous: EtcdSpec | undefined): Promise<void> {
   if (!previous || minorOf(previous.version) === minorOf(cluster.spec.version)) return;
   const pods = await cluster.retry("the members to be read", () => cluster.pods());
   if (pods.length > 0 && pods.every((pod) => isDown(pod) && !pod.exit)) throw new CannotStart(cluster, pods);

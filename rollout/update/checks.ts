@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../config";
 import type { Check, Part, Planning } from "../action";
-import { demandAuthentication, lowerQuotaProblems } from "../checks";
+import { assertAuthentication, lowerQuotaProblems } from "../checks";
 import { type KubeObservation, type Observation, refuse } from "../cluster";
 import { withAdvice } from "../data";
 import { causeLines, NO_SPACE } from "../members";
@@ -34,8 +34,8 @@ export const CHECKS_AFTER: Check[] = [
 
 export async function checkMembers(planning: Planning): Promise<Part> {
   const { observation } = await planning.live();
-  await demandAuthentication(observation.cluster, observation.pods);
-  await demandQuota(observation, planning.cluster.spec, planning.previous);
+  await assertAuthentication(observation.cluster, observation.pods);
+  await assertQuota(observation, planning.cluster.spec, planning.previous);
   return {};
 }
 
@@ -43,7 +43,7 @@ export async function checkMembers(planning: Planning): Promise<Part> {
  * Throws `Refusal` if the data does not fit a lowered quota. Both halves of an update restart members with the new flags, and
  * Pulumi checks each half right before it, also without a preview.
  */
-async function demandQuota(observation: Observation, spec: EtcdSpec, previous?: EtcdSpec): Promise<void> {
+async function assertQuota(observation: Observation, spec: EtcdSpec, previous?: EtcdSpec): Promise<void> {
   const problems = await lowerQuotaProblems(observation, spec, previous);
   if (problems.length === 0) return;
   // A restore brings other data, and its trial judges the size of that.

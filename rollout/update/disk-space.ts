@@ -38,7 +38,7 @@ export async function checkDiskSpace(planning: Planning): Promise<Part> {
 }
 
 /** For the first half of an update, which leaves the warnings to the second. */
-export async function demandDiskSpace(planning: Planning): Promise<Part> {
+export async function assertDiskSpace(planning: Planning): Promise<Part> {
   if (planning.parts.some(({ steps }) => steps?.some(({ kind }) => kind === "restart"))) await checkDiskSpace(planning);
   return {};
 }

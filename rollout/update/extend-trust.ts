@@ -1,17 +1,17 @@
 import type { EtcdSpec } from "../../config";
 import { trustRevision } from "../../manifests";
 import type { UpdateRequest } from "../action";
-import { demandRights } from "../checks";
+import { assertPermissions } from "../checks";
 import { Cluster, early, FatalError, hasKubernetes, type KubeCluster, type UpdateRecord } from "../cluster";
 import type { KubePorts } from "../ports";
 import { awaitAddedPodObjects } from "../scheduling";
-import { demandGivenSecrets, hasEndingAnchor, type LeafRequest, sourceOf, toleratedOutages } from "../sources";
+import { assertGivenSecrets, hasEndingAnchor, type LeafRequest, sourceOf, toleratedOutages } from "../sources";
 import { restoreBundle } from "../tls";
 import { noteStaleTokens } from "../users";
 import { checkMembers, warnWithoutQuorum } from "./checks";
-import { demandDiskSpace } from "./disk-space";
+import { assertDiskSpace } from "./disk-space";
 import { type Execution, execute } from "./execution";
-import { rehearse, runAfterFailedCreation } from "./failed-creation";
+import { planAhead, runAfterFailedCreation } from "./failed-creation";
 import { type Findings, withLockouts, withPlan } from "./findings";
 import { findLockouts } from "./lockout";
 import { beforeCertificates } from "./order";
@@ -54,23 +54,23 @@ export interface TrustOutcome extends UpdateRecord {
 export async function previewTrust(ports: KubePorts, request: TrustRequest): Promise<TrustPreview> {
   const { spec } = request;
   const cluster = new Cluster(ports, spec);
-  const begun = early(rehearse(ports, request, request.previous));
+  const begun = early(planAhead(ports, request, request.previous));
   const outages = early(toleratedOutages(cluster));
-  await demandRights(cluster);
-  await demandGivenSecrets(cluster);
-  const { rehearsal, attempt } = await begun;
-  const { previous } = rehearsal;
-  const { observation, bundle } = await rehearsal.live();
+  await assertPermissions(cluster);
+  await assertGivenSecrets(cluster);
+  const { planner, attempt } = await begun;
+  const { previous } = planner;
+  const { observation, bundle } = await planner.live();
   if (hasKubernetes(observation)) await warnWithoutQuorum(observation, previous);
-  await rehearsal.check(checkMembers);
-  const settled = await beforeCertificates(rehearsal);
+  await planner.check(checkMembers);
+  const settled = await beforeCertificates(planner);
   const [lockouts, { lockout, work }] = await Promise.all([
-    findLockouts(rehearsal, settled),
-    planTokens(rehearsal),
-    rehearsal.check(checkPods),
-    rehearsal.check(demandDiskSpace),
+    findLockouts(planner, settled),
+    planTokens(planner),
+    planner.check(checkPods),
+    planner.check(assertDiskSpace),
   ]);
-  const { findings } = rehearsal;
+  const { findings } = planner;
   const isKnown = settled !== undefined && settled.coming === undefined;
   const changes = findings.steps.some(({ kind }) => kind !== "ask-issuer") || attempt !== undefined;
   const isProvisional = (await outages).length > 0;
@@ -111,7 +111,7 @@ export function extendTrust(ports: KubePorts, request: TrustRequest): Promise<Tr
 async function runFirstHalf(execution: Execution, request: TrustRequest): Promise<TrustOutcome> {
   const { cluster, journal } = execution;
   await awaitAddedPodObjects(cluster, false);
-  await demandGivenSecrets(cluster as KubeCluster);
+  await assertGivenSecrets(cluster as KubeCluster);
   await relabelKeptObjects(execution);
   await noteStaleTokens(cluster as KubeCluster, request.staleTokens);
   const settled = (await beforeCertificates(execution))!.pem!;

@@ -5,7 +5,7 @@ import { type Attempt, deleteReplaced, findAttempt, setStoppedWorkload, startOve
 import type { KubePorts } from "../ports";
 import { Execution } from "./execution";
 import { overriding } from "./overriding";
-import { Rehearsal } from "./rehearsal";
+import { Planner } from "./planner";
 
 /**
  * The cluster as an update sees it after a failed attempt to create it. Pulumi's state has the workload, so that must stay.
@@ -34,15 +34,15 @@ export function withoutMember(ports: KubePorts, id: string | undefined): KubePor
 }
 
 /** Begins the preview of either half. */
-export async function rehearse(
+export async function planAhead(
   ports: KubePorts,
   request: UpdateRequest,
   previous: EtcdSpec | undefined,
-): Promise<{ rehearsal: Rehearsal; attempt?: Attempt }> {
+): Promise<{ planner: Planner; attempt?: Attempt }> {
   const cluster = new Cluster(ports, request.spec);
   const attempt = await findAttempt(cluster, request, previous);
-  if (!attempt) return { rehearsal: new Rehearsal(cluster, request, previous) };
-  return { rehearsal: new Rehearsal(asNew(ports, request.spec, attempt), request, undefined), attempt };
+  if (!attempt) return { planner: new Planner(cluster, request, previous) };
+  return { planner: new Planner(asNew(ports, request.spec, attempt), request, undefined), attempt };
 }
 
 /**

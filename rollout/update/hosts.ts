@@ -2,13 +2,14 @@ import { diffSpecs, type EtcdSpec, fixedProblems, type OperationKind, withoutCod
 import type { Action, Update } from "../action";
 import { Cluster, Journal, refuse, withLease } from "../cluster";
 import {
-  afterGathering,
+  afterMembershipChange,
+  assertHostsAnswer,
   blameLostData,
+  type ClusterPresence,
   checkGivenCertificates,
   checkHosts,
   close,
-  demandAnswers,
-  endAfterGathering,
+  endAfterMembershipChange,
   endingChains,
   formerCertificateWarnings,
   type HostsRequest,
@@ -21,9 +22,8 @@ import {
   keptOldCa,
   memberTroubles,
   PAUSE_IS_SET,
-  readStanding,
+  readPresence,
   rescueStranded,
-  type Standing,
   schedule,
   settleHosts,
   takeOwnership,
@@ -40,7 +40,7 @@ import { Execution } from "./execution";
 import { withLockouts } from "./findings";
 import { findLockouts } from "./lockout";
 import { beforeCertificates, reconcileHosts } from "./order";
-import { Rehearsal } from "./rehearsal";
+import { Planner } from "./planner";
 import { type Outcome, outcomeOf, type Preview, previewOf } from "./rollout";
 import { wholeUpdate } from "./whole";
 
@@ -56,7 +56,7 @@ export interface HostsPreview extends Preview {
 
 /** Brings the members in line with the list of hosts and with the requests. A cluster that does not run yet has none. */
 async function reconcileMembership(update: Update, work: HostsWork): Promise<void> {
-  const { start, facts, isKnown } = work.standing;
+  const { start, facts, isKnown } = work.presence;
   await update.do(takeOwnership, work);
   const runs = start === "continue" && !isForming(facts, isKnown) && !facts.some(({ isForeign }) => isForeign);
   if (!runs && start !== "restore") return;
@@ -99,13 +99,13 @@ const updateMembers: Action<HostsWork, Result> = {
   readOnly: "plan",
 
   async plan(planning, work) {
-    const { cluster, standing } = work;
-    const ended = await endAfterGathering(planning, work);
-    const drift = ended || standing.start === "bootstrap" ? [] : await memberTroubles(cluster, standing);
+    const { cluster, presence } = work;
+    const ended = await endAfterMembershipChange(planning, work);
+    const drift = ended || presence.start === "bootstrap" ? [] : await memberTroubles(cluster, presence);
     planning.add({ warnings: drift, place: "first" });
     const operation = ended ?? (await updateHosts(planning, work));
     // The preview may have ended before the checks of the whole plan.
-    if (standing.start === "continue") await planning.check(mentionOutage);
+    if (presence.start === "continue") await planning.check(mentionOutage);
     const hasComparedCas = !ended && planning.did(handOverLeaves);
     return {
       warnings: cluster.spec.tls?.pauseCAChange && !hasComparedCas ? [PAUSE_IS_SET] : [],
@@ -114,14 +114,14 @@ const updateMembers: Action<HostsWork, Result> = {
   },
 
   async run(running, work) {
-    const standing = await afterGathering(work.cluster, work.standing);
-    const updating = updateHosts(running, { ...work, standing });
-    return { operation: await updating.catch((error) => blameLostData(work.cluster, standing, error)), drift: [] };
+    const presence = await afterMembershipChange(work.cluster, work.presence);
+    const updating = updateHosts(running, { ...work, presence });
+    return { operation: await updating.catch((error) => blameLostData(work.cluster, presence, error)), drift: [] };
   },
 };
 
 /** Throws `Refusal` if a fixed key has changed. No host is asked: a changed address may lead to any machine. */
-export function demandSamePlace(spec: EtcdSpec, earlier: EarlierHosts | undefined): void {
+export function assertSamePlace(spec: EtcdSpec, earlier: EarlierHosts | undefined): void {
   if (earlier) refuse(fixedProblems(earlier.spec, spec, diffSpecs(earlier.spec, spec)).map(withoutCode));
 }
 
@@ -135,31 +135,31 @@ export async function previewHosts(
   earlier?: EarlierHosts,
   isEarly = false,
 ): Promise<HostsPreview> {
-  demandSamePlace(request.spec, earlier);
+  assertSamePlace(request.spec, earlier);
   const faults = isEarly ? [] : await handedProblems(ports, request);
   // A takeover says what to pass instead, together with all else that the program lacks.
   if (!request.program) refuse(faults);
   const { spec } = isEarly ? request : withCas(request);
   const cluster = new Cluster(ports, spec);
-  await demandAnswers(ports, earlier !== undefined);
+  await assertHostsAnswer(ports, earlier !== undefined);
   const { notes, warnings = [] } = await checkHosts(ports, { ...request, spec }, isEarly);
   refuse(faults);
   refuse(await toolProblems(cluster));
-  const standing = await readStanding(ports, { ...request, spec }, earlier?.spec);
-  const rehearsal = new Rehearsal(cluster, { spec, owner: request.owner }, previousOf(standing, earlier));
+  const presence = await readPresence(ports, { ...request, spec }, earlier?.spec);
+  const planner = new Planner(cluster, { spec, owner: request.owner }, previousOf(presence, earlier));
   if (!isEarly)
-    rehearsal.add({ warnings: await checkGivenCertificates(cluster, request, standing.start === "continue") });
+    planner.add({ warnings: await checkGivenCertificates(cluster, request, presence.start === "continue") });
   const held = isEarly ? { request, warnings: [] } : await withOldServer(cluster, request);
   const coming = { isTakeover: notes.length > 0, ca: isEarly ? undefined : (held.request.ca ?? "") };
-  const former = standing.start === "continue" ? await formerCertificateWarnings(cluster, coming) : [];
-  rehearsal.add({ notes, warnings: [...held.warnings, ...warnings, ...former], place: "first" });
-  if (!isEarly) rehearsal.add({ warnings: endingChains(request, ports.clock.now()) });
-  if (!isEarly && standing.start === "continue") rehearsal.add({ warnings: await keptOldCa(cluster, request) });
-  const work = { cluster, request: held.request, standing, isEarly };
-  const preview = await previewOf(rehearsal, () => hostsSequence(rehearsal, work));
+  const former = presence.start === "continue" ? await formerCertificateWarnings(cluster, coming) : [];
+  planner.add({ notes, warnings: [...held.warnings, ...warnings, ...former], place: "first" });
+  if (!isEarly) planner.add({ warnings: endingChains(request, ports.clock.now()) });
+  if (!isEarly && presence.start === "continue") planner.add({ warnings: await keptOldCa(cluster, request) });
+  const work = { cluster, request: held.request, presence, isEarly };
+  const preview = await previewOf(planner, () => hostsSequence(planner, work));
   const handed = { leaves: isEarly ? undefined : held.request.leaves, ownServer: request.ownServer };
-  const lockouts = standing.start === "continue" && (await findLockouts(rehearsal, givenTrust(request), handed));
-  return { ...withLockouts(preview, lockouts || {}), discards: standing.discards };
+  const lockouts = presence.start === "continue" && (await findLockouts(planner, givenTrust(request), handed));
+  return { ...withLockouts(preview, lockouts || {}), discards: presence.discards };
 }
 
 /** Undefined as long as the CA does not exist. */
@@ -176,18 +176,18 @@ export async function carryOutHosts(
   request: HostsRequest,
   earlier?: EarlierHosts,
 ): Promise<Outcome> {
-  demandSamePlace(request.spec, earlier);
+  assertSamePlace(request.spec, earlier);
   // A certificate may have expired since the preview.
   refuse(await handedProblems(ports, request));
   const { spec } = withCas(request);
   // Before the Lease, which is a file on the first host.
   await checkHosts(ports, { ...request, spec });
-  await readStanding(ports, request, earlier?.spec);
+  await readPresence(ports, request, earlier?.spec);
   return withLease(ports, request.spec, request.holder, async (guarded) => {
     const journal = new Journal(guarded, spec);
     // Another update may have run meanwhile.
-    const standing = await readStanding(guarded, request, earlier?.spec);
-    const previous = previousOf(standing, earlier);
+    const presence = await readPresence(guarded, request, earlier?.spec);
+    const previous = previousOf(presence, earlier);
     const cluster = new Cluster(guarded, spec);
     const execution = new Execution(
       cluster,
@@ -195,13 +195,13 @@ export async function carryOutHosts(
       previous,
       journal,
     );
-    await checkGivenCertificates(cluster, request, standing.start === "continue");
+    await checkGivenCertificates(cluster, request, presence.start === "continue");
     const held = await withOldServer(cluster, request);
-    const { operation } = await hostsSequence(execution, { cluster, request: held.request, standing });
+    const { operation } = await hostsSequence(execution, { cluster, request: held.request, presence });
     return outcomeOf(execution, operation);
   });
 }
 
-function previousOf({ start }: Standing, earlier: EarlierHosts | undefined): EtcdSpec | undefined {
+function previousOf({ start }: ClusterPresence, earlier: EarlierHosts | undefined): EtcdSpec | undefined {
   return earlier && (start === "continue" || start === "restore") ? withCas(earlier).spec : undefined;
 }

@@ -3,7 +3,7 @@ export { extendTrust, previewTrust, type TrustPreview, type TrustRequest } from 
 export { withoutMember } from "./failed-creation";
 export type { Findings } from "./findings";
 export { joinHalves } from "./findings";
-export { carryOutHosts, demandSamePlace, type EarlierHosts, previewHosts } from "./hosts";
+export { assertSamePlace, carryOutHosts, type EarlierHosts, previewHosts } from "./hosts";
 export { warnOfKnownBugs } from "./known-bugs";
 export { type Labelling, labellingPort } from "./labelling-port";
 export { outlineUpdate } from "./outline";

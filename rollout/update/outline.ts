@@ -6,7 +6,7 @@ import { notesWithoutLeader } from "../restarts";
 import { copyOldServerCert, heldStep } from "../tls";
 import { assumedSpec, assumedState, certManagerObjects, finalWorkload } from "./assumed";
 import { afterCertificates, beforeCertificates, OPERATIONS } from "./order";
-import { Rehearsal } from "./rehearsal";
+import { Planner } from "./planner";
 
 /** An update that is planned without access to the cluster. Its members are assumed to be healthy, and to run `from`. */
 export interface OutlineRequest {
@@ -47,7 +47,7 @@ export async function outlineUpdate(asked: OutlineRequest): Promise<{ stages: Ou
 }
 
 /** A rehearsal without access to the cluster, in which each action writes its objects and manual steps for GitOps. */
-class Outline extends Rehearsal {
+class Outline extends Planner {
   constructor(
     private readonly assumed: State,
     private readonly stages: Stages,

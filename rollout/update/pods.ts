@@ -13,7 +13,7 @@ import {
 import { early, type KubeCluster, type Observation, refuse } from "../cluster";
 import { costOf, effectOf, type PlanStep } from "../plan";
 import type { LivePod } from "../ports";
-import { findHindrances, type Stop } from "../scheduling";
+import { findRestartProblems, type Stop } from "../scheduling";
 import { checkDeletedClaims } from "./deleted-claims";
 
 /** Asks whether Kubernetes would run the pods of the plan so far, and those of the schedule. */
@@ -39,7 +39,7 @@ export const checkPods: Check = kubeCheck(async (planning) => {
     restores,
     createsNoObjects: planning.request.createsNoObjects,
   });
-  const hindered = early(hindranceWarnings(observation, cluster, steps));
+  const hindered = early(restartWarnings(observation, cluster, steps));
   const found = [
     ...ofFormerPolicy,
     ...objects.warnings,
@@ -60,7 +60,7 @@ export const checkPods: Check = kubeCheck(async (planning) => {
 });
 
 /** Throws `Refusal` if a member that the steps stop could not start again. `cluster`: with the spec of the update. */
-async function hindranceWarnings(
+async function restartWarnings(
   { workload, pods, release }: Observation,
   cluster: KubeCluster,
   steps: PlanStep[],
@@ -68,7 +68,7 @@ async function hindranceWarnings(
   const stops = pods.flatMap((pod) => stopOf(pod, steps, cluster.spec.replicas));
   if (!workload || stops.length === 0) return [];
   const next = await admittedMemberPod(cluster, workload, release);
-  const { problems, warnings } = await findHindrances(cluster, stops, next, true);
+  const { problems, warnings } = await findRestartProblems(cluster, stops, next, true);
   // A member that is down comes first, and nothing may keep the update from bringing it back.
   const down = steps.find(
     ({ kind, member }) =>

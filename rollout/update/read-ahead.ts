@@ -3,8 +3,8 @@ import { CERT_MANAGER, renderIssuer } from "../../manifests";
 import { readApplications } from "../applications";
 import { unusedSecrets } from "../certificates";
 import {
+  assertPermissions,
   deletedObjects,
-  demandRights,
   lastBackup,
   readCertificateLifetimes,
   readPolicy,
@@ -30,7 +30,7 @@ export async function readAhead(cluster: KubeCluster): Promise<void> {
     askMembers(cluster),
     observe(cluster).then(readTrustAhead),
     ports.kube.ping(),
-    demandRights(cluster),
+    assertPermissions(cluster),
     readBundle(cluster),
     runningUpdate(ports, spec),
     deletedObjects(ports, [...supportingObjectsOf(spec), ...renderIssuer(ownIssuerOf(spec))]),

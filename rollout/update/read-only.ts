@@ -12,7 +12,7 @@ import { withPlan } from "./findings";
 import { findLockouts } from "./lockout";
 import { afterCertificates, beforeCertificates } from "./order";
 import { overriding } from "./overriding";
-import { Rehearsal } from "./rehearsal";
+import { Planner } from "./planner";
 import type { Preview, RolloutRequest } from "./rollout";
 
 const NOT_CHECKED =
@@ -63,12 +63,12 @@ export async function previewReadOnly(
 ): Promise<Preview> {
   const { spec } = request;
   const { kind } = classify(previous, spec);
-  const reading = new ReadOnlyRehearsal(new Cluster(ports, spec), { ...request, hidesSecrets: true }, previous);
+  const reading = new ReadOnlyPlanner(new Cluster(ports, spec), { ...request, hidesSecrets: true }, previous);
   const { workload } = (await reading.live()).observation;
   if (workload)
     refuse([...checkOwnership(spec, request, workload, previous), ...checkReplacement(spec, workload, previous)]);
   const isPlannable = workload && previous && isMigrated(workload, spec);
-  const lockouts = isPlannable ? await rehearseAll(reading) : [];
+  const lockouts = isPlannable ? await planAll(reading) : [];
   const { steps, notes, warnings = [] } = reading.findings;
   return withPlan({
     operation: kind === "none" && steps.length > 0 ? "template" : kind,
@@ -83,7 +83,7 @@ export async function previewReadOnly(
   });
 }
 
-async function rehearseAll(reading: ReadOnlyRehearsal): Promise<Lockout[]> {
+async function planAll(reading: ReadOnlyPlanner): Promise<Lockout[]> {
   const { spec, settled, renewed } = reading.request as RolloutRequest;
   const cas = spec.tls && (await beforeCertificates(reading));
   const found = await unlessHidden(findLockouts(reading, cas));
@@ -110,7 +110,7 @@ function unplannedWarnings(previous: EtcdSpec | undefined, spec: EtcdSpec): stri
 }
 
 /** A rehearsal that plans as for GitOps, but from the objects that Kubernetes has. */
-class ReadOnlyRehearsal extends Rehearsal {
+class ReadOnlyPlanner extends Planner {
   /** The members were not asked, so the lack of an answer is no failure. */
   override async live(): Promise<State> {
     const state = await super.live();

@@ -9,11 +9,11 @@ import { keepsOldServerCert } from "../tls";
 import type { Trust } from "../x509";
 import { comingRevision } from "./coming-revision";
 import { type Execution, execute } from "./execution";
-import { rehearse, runAfterFailedCreation } from "./failed-creation";
+import { planAhead, runAfterFailedCreation } from "./failed-creation";
 import { type Findings, withLockouts, withPlan } from "./findings";
 import { findLockouts } from "./lockout";
 import { beforeCertificates } from "./order";
-import type { Rehearsal } from "./rehearsal";
+import type { Planner } from "./planner";
 import { comingUserSteps, planTokens, restartForTokens, type TokenWork } from "./tokens";
 import { wholeUpdate } from "./whole";
 
@@ -50,53 +50,53 @@ export interface Outcome extends UpdateRecord {
 
 /** Previews an update of the running cluster, without changing anything. Throws `Refusal` with all problems. */
 export async function previewRollout(ports: KubePorts, request: RolloutRequest, previous?: EtcdSpec): Promise<Preview> {
-  const [begun, skew] = [early(rehearse(ports, request, previous)), clockSkew(ports)];
+  const [begun, skew] = [early(planAhead(ports, request, previous)), clockSkew(ports)];
   // It tells best why Kubernetes cannot be reached.
   await skew;
-  const { rehearsal, attempt } = await begun;
+  const { planner, attempt } = await begun;
   let lockouts: Promise<Pick<Findings, "lockouts">> | undefined;
-  const rehearseFirstHalf = async (): Promise<Trust | undefined> => {
-    const settled = request.spec.tls && (await beforeCertificates(rehearsal));
+  const planFirstHalf = async (): Promise<Trust | undefined> => {
+    const settled = request.spec.tls && (await beforeCertificates(planner));
     // The preview of TrustBundle shows these steps. Here only the resulting state counts.
-    rehearsal.leaveOut();
+    planner.leaveOut();
     return settled;
   };
   const firstHalf = async (): Promise<Trust | undefined> => {
-    const settled = request.settled === undefined ? await rehearseFirstHalf() : { pem: request.settled };
-    lockouts = early(findLockouts(rehearsal, settled));
+    const settled = request.settled === undefined ? await planFirstHalf() : { pem: request.settled };
+    lockouts = early(findLockouts(planner, settled));
     return settled;
   };
   const preview = await previewOf(
-    rehearsal,
+    planner,
     async () => {
-      if (attempt) await rehearsal.do(startOver, attempt);
-      return { operation: await rehearsal.do(wholeUpdate, { firstHalf, renewed: request.renewed }) };
+      if (attempt) await planner.do(startOver, attempt);
+      return { operation: await planner.do(wholeUpdate, { firstHalf, renewed: request.renewed }) };
     },
     skew,
   );
   const replaced = attempt?.isReplaced ? attempt.workload?.uid : undefined;
-  const end = attempt ? { startsOver: { replaced } } : await comingRevision(rehearsal);
+  const end = attempt ? { startsOver: { replaced } } : await comingRevision(planner);
   return { ...withLockouts(preview, await lockouts), ...end };
 }
 
 /** What a rehearsal has found when `play` has ended. */
 export async function previewOf<T extends Pick<Preview, "operation">>(
-  rehearsal: Rehearsal,
+  planner: Planner,
   play: () => Promise<T>,
-  measured = clockSkew(rehearsal.cluster.ports),
+  measured = clockSkew(planner.cluster.ports),
 ): Promise<Preview & T> {
   const skew = await measured;
   const result = await play().catch(async (error) => {
-    throw await explainFailure(rehearsal.cluster, error);
+    throw await explainFailure(planner.cluster, error);
   });
-  const { lockout, work } = await planTokens(rehearsal, await comingUserSteps(rehearsal));
-  await rehearsal.do(restartForTokens, work);
+  const { lockout, work } = await planTokens(planner, await comingUserSteps(planner));
+  await planner.do(restartForTokens, work);
   const preview = withPlan({
-    ...rehearsal.findings,
+    ...planner.findings,
     ...result,
     ...(lockout && { lockouts: [lockout] }),
     ...(Object.values(work).flat().length > 0 && { tokens: work }),
-    ...((await keepsOldServerCert(rehearsal)) && { holdsServer: true as const }),
+    ...((await keepsOldServerCert(planner)) && { holdsServer: true as const }),
   });
   if (!skew) return preview;
   const issues = result.operation === "add" || preview.steps.some(({ kind }) => kind === "await-serving");

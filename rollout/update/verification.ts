@@ -3,7 +3,7 @@ import { finalStage, peerScheme, TEMPLATE_HASH } from "../../manifests";
 import { explainFailure } from "../checks";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, type KubeCluster, ordinalOf, readBundle } from "../cluster";
 import { readHealth, withSplitAdvice } from "../members";
-import { explainHang, startMembers } from "../operations/create";
+import { explainStartTimeout, startMembers } from "../operations/create";
 import type { LivePod, LiveWorkload, MemberAddress, ProbeTarget } from "../ports";
 
 export interface MemberFacts {
@@ -38,7 +38,7 @@ export function verifyMembership(cluster: Cluster, knocks = true): Promise<Membe
 export async function verifyFirstStart(cluster: KubeCluster): Promise<MembershipFacts> {
   await startMembers(cluster);
   return awaitVerified(cluster, true).catch(async (error) => {
-    throw await explainFailure(cluster, await explainHang(cluster, error));
+    throw await explainFailure(cluster, await explainStartTimeout(cluster, error));
   });
 }
 

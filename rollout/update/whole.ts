@@ -68,7 +68,7 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
     await running.do(syncMetadata);
     await afterCertificates(running, await firstHalf(), renewed);
     if (start !== "new") {
-      await demandNoStepsLeft(cluster, request);
+      await assertNoStepsLeft(cluster, request);
       // Every member runs with the newest revision of the trust bundle now, so the earlier ones can go.
       if (spec.tls) await pruneBundle(cluster);
       running.forget();
@@ -146,7 +146,7 @@ function unknownTls({ namespace, name }: EtcdSpec): string {
  * A member whose
  * pod somebody else has just removed is awaited: it comes back from the new template.
  */
-async function demandNoStepsLeft(cluster: Cluster, request: UpdateRequest): Promise<void> {
+async function assertNoStepsLeft(cluster: Cluster, request: UpdateRequest): Promise<void> {
   const left = await cluster.wait("ETCD_MEMBER_NOT_READY", "every member to be back after the last step", async () => {
     const state = await lookAt(cluster, request);
     const { observation } = state;

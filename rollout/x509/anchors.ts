@@ -21,7 +21,7 @@ export function hasRootOf(chainPem: string, bundle: string): boolean {
 }
 
 /** The CAs that OpenSSL may take for the issuer of a certificate of the chain, although they have another key. */
-export function namesakesIn(bundle: string, chainPem: string): X509Certificate[] {
+export function sameSubjectCas(bundle: string, chainPem: string): X509Certificate[] {
   const chain = certificatesOf(chainPem);
   const named = certificatesOf(bundle).filter((ca) => chain.some((each) => each.checkIssued(ca)));
   if (named.length === 0 || certificatesOf(bundle).length === 1) return [];
@@ -31,7 +31,7 @@ export function namesakesIn(bundle: string, chainPem: string): X509Certificate[]
 
 /** The same CAs, in an order in which OpenSSL finds the issuer of this chain: it tries only the first that fits by name. */
 export function orderedFor(chainPem: string, bundle: string): string {
-  const last = namesakesIn(bundle, chainPem).map(String);
+  const last = sameSubjectCas(bundle, chainPem).map(String);
   if (last.length === 0) return bundle;
   return [...certificatesOf(bundle).filter((ca) => !last.includes(String(ca))), ...last].join("");
 }

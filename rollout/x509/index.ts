@@ -1,5 +1,5 @@
 export { unadmitted } from "./admitted";
-export { hasRootOf, MAX_CA_NAMES_BYTES, namesakesIn, orderedFor, oversizedCaNames } from "./anchors";
+export { hasRootOf, MAX_CA_NAMES_BYTES, orderedFor, oversizedCaNames, sameSubjectCas } from "./anchors";
 export { certificatesBeyond, inOneLine, subjectsBeyond, union, unionOfKnown, withoutExpired } from "./cas";
 export { anchorsOf, certificatesOf, chainsTo, issued, matchesKey, readProfile, subjectAltNames } from "./certificate";
 export { type ChainTerms, chainFault, isAccepted, type Purpose, purposesOf } from "./chain";

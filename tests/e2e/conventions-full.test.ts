@@ -17,7 +17,7 @@ const KINDS = [
 ] as const;
 
 /** From now on, the namespace admits no new object without the label `team`, nor a change of one by the deployer. */
-async function demandTeam({ kube, namespace }: Scenario, ...teams: string[]): Promise<void> {
+async function assertTeam({ kube, namespace }: Scenario, ...teams: string[]): Promise<void> {
   const message = `needs a team of (${teams})`;
   const has = (label: string): string => `has(object.metadata.labels) && '${label}' in object.metadata.labels`;
   const byDeployer = `request.userInfo.username.startsWith('system:serviceaccount:${namespace}:')`;
@@ -74,7 +74,7 @@ describeOnCluster("a company's conventions", () => {
   afterAll(() => dropPolicy(current()));
   const { step, current } = onScenario({ name: "conventions", replicas: 1, issuerKind: "Issuer" }, async (scenario) => {
     foreign = (await scenario.kube.listKinds(KINDS, scenario.namespace)).map(({ metadata }) => metadata.uid);
-    await demandTeam(scenario, "db");
+    await assertTeam(scenario, "db");
   });
 
   async function update(values: Record<string, string>): Promise<void> {
@@ -134,11 +134,11 @@ describeOnCluster("a company's conventions", () => {
     async () => {
       const before = await certificates();
       // Pulumi's Kubernetes provider writes each object once more with its old labels before it applies the new ones.
-      await demandTeam(current(), "db", "data");
+      await assertTeam(current(), "db", "data");
       await current().stack.unset("etcd:commonMetadata.annotations");
       await current().stack.set({ "etcd:commonMetadata.labels.team": "data" });
       await current().stack.up();
-      await demandTeam(current(), "data");
+      await assertTeam(current(), "data");
       await expectEverywhere("data", undefined);
       expect(await certificates()).toEqual(before);
       await current().stack.preview({ expectNoChanges: true });

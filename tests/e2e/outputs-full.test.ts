@@ -7,7 +7,7 @@ import { Kube } from "./harness/cluster/kube";
 import { lockedVersion } from "./harness/program/locked";
 import { policyPack } from "./harness/program/policy-pack";
 import { Project } from "./harness/program/project";
-import { doomed, FATES, keyIds } from "./outputs/origin";
+import { FATES, keyIds, toDelete } from "./outputs/origin";
 import { program } from "./outputs/program";
 
 const STEP_MS = 600_000;
@@ -86,7 +86,7 @@ describeOnCluster("components whose arguments are Outputs of other resources", (
         `keep everything if the origin is ${fate} (protect: ${PROTECT})`,
         async () => {
           project = project.with({ PROTECT, FATE: `${fate} ${PROTECT}` });
-          expect(await doomed(project)).toEqual([]);
+          expect(await toDelete(project)).toEqual([]);
           await project.pulumi(...UP);
           expect(await identities()).toEqual(created);
         },

@@ -2,7 +2,7 @@ import { HostsCluster } from "../hosts/ssh/cluster";
 import { describeWithHosts, type TestHost, testHosts } from "../hosts/ssh/test-host";
 import { describeOnCluster, steps } from "./harness";
 import { Project } from "./harness/program/project";
-import { doomed, FATES, keyIds, ORIGIN } from "./outputs/origin";
+import { FATES, keyIds, ORIGIN, toDelete } from "./outputs/origin";
 
 const UPDATE_MS = 300_000;
 
@@ -61,7 +61,7 @@ function describeHosts(): void {
           await project.with({ PLAIN: "true" }).pulumi("up", "--yes", "--skip-preview");
         }
         project = project.with({ ...changed, PLAIN: `${isVetoed}` });
-        expect(await doomed(project)).toEqual([]);
+        expect(await toDelete(project)).toEqual([]);
         await project.pulumi("up", "--yes", "--skip-preview");
         expect(await state()).toEqual(created);
       });

@@ -16,7 +16,7 @@ async function reach(scenario: Scenario, spec: EtcdSpec) {
   return {
     planned,
     recorded,
-    foreseen: preview.cost?.restarts,
+    predicted: preview.cost?.restarts,
     restarts: scenario.invariants.evictions.length - before,
   };
 }
@@ -57,7 +57,7 @@ test.each([
   for (const team of ["db", "data", undefined]) {
     const { planned, recorded, ...counts } = await reach(scenario, of(team, spec));
     expect(recorded).toEqual(planned);
-    expect(counts).toEqual({ foreseen: 3, restarts: 3 });
+    expect(counts).toEqual({ predicted: 3, restarts: 3 });
     for (const { metadata } of [world.lease!, ...world.configMaps.values(), ...secrets().map(({ object }) => object)])
       expect([metadata.name, metadata.labels?.team, metadata.annotations?.contact]).toEqual([
         metadata.name,
@@ -71,5 +71,5 @@ test.each([
 test("a label that moves from pod.labels restarts no member", async () => {
   const scenario = await Scenario.settled(plainSpec(3, { pod: { labels: { a: "1", b: "2" } } }));
   const moved = plainSpec(3, { pod: { labels: { a: "1" } }, commonMetadata: { labels: { b: "2" } } });
-  expect(await reach(scenario, moved)).toMatchObject({ foreseen: 0, restarts: 0 });
+  expect(await reach(scenario, moved)).toMatchObject({ predicted: 0, restarts: 0 });
 });

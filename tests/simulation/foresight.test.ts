@@ -29,9 +29,9 @@ async function change(from, to) {
   const stored = (kind) => scenario.state.dynamic.outputs(kind);
   const before = outputsOf(stored);
   const { outputs, warnings } = await scenario.faults.run((ports) => preview(ports, to, scenario.state));
-  const foreseen = outputsOf((kind) => outputs.get(kind) ?? stored(kind));
+  const predicted = outputsOf((kind) => outputs.get(kind) ?? stored(kind));
   await scenario.once(to);
-  return { before, foreseen, after: outputsOf(stored), warnings };
+  return { before, predicted, after: outputsOf(stored), warnings };
 }
 
 test.each([
@@ -52,12 +52,12 @@ test.each([
   ["another issuer", issued(), issued({ issuerRef: { name: "ca-b" } })],
   ["a new generation", generation(1), generation(2)],
 ])("the preview of %s knows every output that stays, and is wrong about none", async (_, from, to) => {
-  const { before, foreseen, after } = await change(from, to);
+  const { before, predicted, after } = await change(from, to);
   for (const [name, value] of Object.entries(after)) {
     expect(value).toEqual(expect.any(String));
     const keepsCas = before.bundle === after.bundle;
-    if (foreseen[name] !== UNKNOWN || (keepsCas && value === before[name]))
-      expect([name, foreseen[name]]).toEqual([name, value]);
+    if (predicted[name] !== UNKNOWN || (keepsCas && value === before[name]))
+      expect([name, predicted[name]]).toEqual([name, value]);
   }
 });
 

@@ -161,7 +161,7 @@ describe("the engine with one of its precautions taken out", () => {
     ],
     [
       "no look at the CA of what was copied",
-      () => jest.spyOn(certificates, "demandCertificates").mockResolvedValue(),
+      () => jest.spyOn(certificates, "assertCertificates").mockResolvedValue(),
       ["secrets: others" as const, "secrets: another CA" as const].flatMap(rewritten),
       /cannot reach|was not reached/,
     ],
@@ -176,7 +176,7 @@ describe("the engine with one of its precautions taken out", () => {
   );
 
   /** Lets everything pass that answers. */
-  async function openGate(cluster: Cluster): Promise<gates.Verdict> {
+  async function openGate(cluster: Cluster): Promise<gates.ClusterHealth> {
     const [workload, pods] = await Promise.all([cluster.workload(), cluster.pods()]);
     const members = await cluster.members(pods).catch(() => []);
     return { isHealthy: true, reasons: [], members, seen: { workload, pods } };

@@ -13,7 +13,7 @@ const inClass = (spec: EtcdSpec, className: string, more: Partial<EtcdSpec["stor
 async function settled(spec: EtcdSpec): Promise<Scenario> {
   const scenario = await Scenario.settled(spec);
   for (const name of ["standard", "fast", "faster"])
-    scenario.world.surroundings.set(`StorageClass/${name}`, {
+    scenario.world.guardPorts.set(`StorageClass/${name}`, {
       apiVersion: "storage.k8s.io/v1",
       kind: "StorageClass",
       metadata: { name },
@@ -47,11 +47,11 @@ describe("another StorageClass, and nothing interferes", () => {
     const spec = inClass(specOf(), "fast", { size: "16Gi" });
     const { planned, recorded } = await scenario.once(spec);
     const others = ["db-0", "db-1", "db-2"].filter((name) => name !== leader);
-    const heir = others[0]!;
+    const successor = others[0]!;
     expect(planned).toEqual([
       ...others.flatMap((name) => [check(name), ...steps(name)]),
       check(leader),
-      `replace: move leadership from ${leader} to ${heir}`,
+      `replace: move leadership from ${leader} to ${successor}`,
       ...steps(leader),
     ]);
     expect(withoutRepeats(recorded)).toEqual(planned);

@@ -188,7 +188,7 @@ test("the preview of new users knows all that the workload is made from", async 
   const scenario = await settled();
   const { trustRevision, spec } = scenario.state.dynamic.outputs("rollout");
   for (const auth of [{ users: [APP] }, { users: [APP], enabled: true }]) {
-    const foreseen = (await scenario.once(specWith(auth))).preview.outputs.get("rollout");
-    expect([foreseen.trustRevision, foreseen.spec.podDefaults]).toEqual([trustRevision, spec.podDefaults]);
+    const predicted = (await scenario.once(specWith(auth))).preview.outputs.get("rollout");
+    expect([predicted.trustRevision, predicted.spec.podDefaults]).toEqual([trustRevision, spec.podDefaults]);
   }
 });

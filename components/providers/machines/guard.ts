@@ -7,17 +7,17 @@ import { type CheckResult, failWithCode, isUnknown, type provider } from "../bas
 import { logged } from "../engine-log";
 import { prefixed } from "../key-prefix";
 import { EngineReport } from "../report";
-import { findDoomed } from "./doomed";
-import { type GuardedInputs, namesOf, type Surroundings } from "./inputs";
-import { caution, droppedWarning, emptyProblems, pendingProblems, type Stakes } from "./pending";
+import { findDeletionCandidates } from "./deletion-candidates";
+import { type GuardedInputs, type GuardPorts, namesOf } from "./inputs";
+import { deletionWarning, droppedWarning, emptyProblems, type PendingDeletions, pendingProblems } from "./pending";
 import { DeletionVeto } from "./veto";
 import { replacementWarning } from "./warning";
 
 type Provider = ReturnType<typeof provider>;
 
 /** The provider of HostRollout, which also keeps Pulumi from deleting machines that the cluster needs. See docs/adr/0035. */
-export function guardingMachines(inner: Provider, surroundings: Surroundings): Provider {
-  const veto = new DeletionVeto(surroundings);
+export function guardingMachines(inner: Provider, guardPorts: GuardPorts): Provider {
+  const veto = new DeletionVeto(guardPorts);
   const checked = new Set<string>();
   return {
     ...inner,
@@ -31,10 +31,10 @@ export function guardingMachines(inner: Provider, surroundings: Surroundings): P
       const warning = news.dryRun && replacementWarning(olds, news);
       if (warning) new EngineReport(news.resourceUrn).warn(warning);
       if (isUnknown([news.spec, news.access, news.owner])) return check();
-      const stakes = { olds, news, ...(await findDoomed(olds, news, surroundings)) };
-      const failures = failuresOf(await foreseenProblems(stakes, surroundings));
+      const deletions = { olds, news, ...(await findDeletionCandidates(olds, news, guardPorts)) };
+      const failures = failuresOf(await predictedProblems(deletions, guardPorts));
       const result =
-        failures.length > 0 ? { inputs: { ...after }, failures } : await judge(await check(), stakes, surroundings);
+        failures.length > 0 ? { inputs: { ...after }, failures } : await judge(await check(), deletions, guardPorts);
       // The CLI ends this process after the last check of a preview.
       await logged();
       return result;
@@ -54,32 +54,32 @@ export function guardingMachines(inner: Provider, surroundings: Surroundings): P
 }
 
 /** These take the place of the other checks, whose advice would lead to the deletion. */
-async function foreseenProblems(stakes: Stakes, surroundings: Surroundings): Promise<CodedProblem[]> {
-  const problems = pendingProblems(stakes);
-  if (problems.length > 0 || !stakes.pending.some(({ isLinked }) => isLinked)) return problems;
-  return emptyProblems(stakes, (await emptyHosts(stakes, surroundings)) ?? [], false);
+async function predictedProblems(deletions: PendingDeletions, guardPorts: GuardPorts): Promise<CodedProblem[]> {
+  const problems = pendingProblems(deletions);
+  if (problems.length > 0 || !deletions.pending.some(({ isLinked }) => isLinked)) return problems;
+  return emptyProblems(deletions, (await emptyHosts(deletions, guardPorts)) ?? [], false);
 }
 
 /** Adds to the result of the other checks, which have waited for new hosts to start. */
-async function judge(result: CheckResult, stakes: Stakes, surroundings: Surroundings): Promise<CheckResult> {
-  const { olds, news, pending, dropped } = stakes;
+async function judge(result: CheckResult, deletions: PendingDeletions, guardPorts: GuardPorts): Promise<CheckResult> {
+  const { olds, news, pending, dropped } = deletions;
   if (result.failures.length > 0) {
-    const first = caution(stakes);
+    const first = deletionWarning(deletions);
     return { ...result, failures: [...failuresOf(first ? [first] : []), ...result.failures] };
   }
   if (pending.length + dropped.length === 0) return result;
   const discards = fromWire(result.inputs).discarded !== olds.discarded;
   // A preview leaves hosts that do not answer yet to the update.
-  const empty = (await emptyHosts(stakes, surroundings)) ?? (news.dryRun ? [] : namesOf(news.spec));
-  const failures = failuresOf(emptyProblems(stakes, empty, discards));
-  const warning = failures.length === 0 && droppedWarning(stakes);
+  const empty = (await emptyHosts(deletions, guardPorts)) ?? (news.dryRun ? [] : namesOf(news.spec));
+  const failures = failuresOf(emptyProblems(deletions, empty, discards));
+  const warning = failures.length === 0 && droppedWarning(deletions);
   if (warning) new EngineReport(news.resourceUrn).warn(warning);
   return { ...result, failures };
 }
 
 /** The hosts that show no data; undefined if one does not answer. */
-async function emptyHosts({ news }: Stakes, surroundings: Surroundings): Promise<string[] | undefined> {
-  const ports = surroundings.open(news.spec, news.access);
+async function emptyHosts({ news }: PendingDeletions, guardPorts: GuardPorts): Promise<string[] | undefined> {
+  const ports = guardPorts.open(news.spec, news.access);
   const facts = await ports.hosts
     .survey()
     .catch(tolerate(...ANY_FAILURE))

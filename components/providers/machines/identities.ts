@@ -1,13 +1,13 @@
 import { isIP } from "node:net";
 import type { StateEntry } from "../../state/exported";
-import type { Hosts, Surroundings } from "./inputs";
+import type { GuardPorts, Hosts } from "./inputs";
 
 /** What a machine's resource may have in its outputs, by host: its addresses, and its host key. */
 export type Identities = Map<string, string[]>;
 
 const EVERYWHERE = ["0.0.0.0", "::"];
 
-export async function identitiesOf({ spec, access }: Hosts, resolve: Surroundings["resolve"]): Promise<Identities> {
+export async function identitiesOf({ spec, access }: Hosts, resolve: GuardPorts["resolve"]): Promise<Identities> {
   const found = spec.hosts!.members.map(async ({ name, address, listenAddress }): Promise<[string, string[]]> => {
     const ssh = access.hosts.find((each) => each.name === name);
     const places = [...new Set([address, listenAddress, ssh?.host ?? address])];

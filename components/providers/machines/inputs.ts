@@ -17,7 +17,7 @@ export interface GuardedInputs extends AwaitingInputs, Hosts {
 }
 
 /** What the guard asks. */
-export interface Surroundings {
+export interface GuardPorts {
   /** Undefined if it cannot be read. */
   state(owner: string): Promise<ExportedState | undefined>;
   /** The IP addresses of a DNS name; empty if it has none here. */

@@ -1,39 +1,39 @@
 import { type CodedProblem, codedProblem, type HostSpec, hostChanges, isRestore, withoutToken } from "../../../config";
 import { type Machine, partsOf } from "../../state/machines";
-import type { Doomed, Pending } from "./doomed";
+import type { DeletionCandidates, Pending } from "./deletion-candidates";
 import { canSpareOne, type GuardedInputs, namesOf } from "./inputs";
 
 const WAY_OUT = "docs/hosts-recovery.md (Machines that are pending deletion)";
 
 /** An update of a running cluster, and what Pulumi may delete after it. */
-export interface Stakes extends Doomed {
+export interface PendingDeletions extends DeletionCandidates {
   olds: GuardedInputs;
   news: GuardedInputs;
 }
 
 /** Refuses an update after which Pulumi would delete a machine on which a member still runs. It needs no host. */
-export function pendingProblems(stakes: Stakes): CodedProblem[] {
-  const isMoved = (name: string): boolean => name === replacedMember(stakes);
-  const needed = stakes.pending.filter(({ staying, leaving }) => staying.length > 0 || !leaving.every(isMoved));
+export function pendingProblems(deletions: PendingDeletions): CodedProblem[] {
+  const isMoved = (name: string): boolean => name === replacedMember(deletions);
+  const needed = deletions.pending.filter(({ staying, leaving }) => staying.length > 0 || !leaving.every(isMoved));
   if (needed.length === 0) return [];
-  const hosts = stakes.pending.flatMap(({ staying, leaving }) => [...staying, ...leaving]);
-  return [pendingProblem(stakes, hosts, needed)];
+  const hosts = deletions.pending.flatMap(({ staying, leaving }) => [...staying, ...leaving]);
+  return [pendingProblem(deletions, hosts, needed)];
 }
 
 /**
  * Refuses an update that would succeed although hosts have no data, while their previous machines may have it.
  * `discards`: whether the update uses up the value of `discardData`.
  */
-export function emptyProblems(stakes: Stakes, empty: string[], discards: boolean): CodedProblem[] {
-  const { olds, news, pending, dropped } = stakes;
+export function emptyProblems(deletions: PendingDeletions, empty: string[], discards: boolean): CodedProblem[] {
+  const { olds, news, pending, dropped } = deletions;
   const members = empty.filter((name) => namesOf(olds.spec).includes(name));
-  const lost = members.filter((name) => name !== replacedMember(stakes));
+  const lost = members.filter((name) => name !== replacedMember(deletions));
   if (lost.length === 0) return [];
   const linked = pending.filter(({ isLinked }) => isLinked);
-  if (linked.length > 0) return [pendingProblem(stakes, members, linked)];
+  if (linked.length > 0) return [pendingProblem(deletions, members, linked)];
   const isGone = (name: string): boolean => news.access.hosts.some((host) => host.name === name && host.gone);
-  const isGivenUp = discards || isRestore(olds.spec, news.spec) || lost.every(isGone);
-  if (isGivenUp || pending.length + dropped.length === 0) return [];
+  const mayDeleteUnreachable = discards || isRestore(olds.spec, news.spec) || lost.every(isGone);
+  if (mayDeleteUnreachable || pending.length + dropped.length === 0) return [];
   const rule = `there is no data on ${lost.join(", ")}, and after this update Pulumi may delete resources that have it: ${listed([...pending.map(({ entry }) => entry), ...dropped])}`;
   const fix =
     "Give these hosts their previous machines again, and move one member per update. If a member has lost its data, name it in etcd:rollout.replace";
@@ -41,7 +41,7 @@ export function emptyProblems(stakes: Stakes, empty: string[], discards: boolean
 }
 
 /** What must precede any other advice, because that leads to a successful update. */
-export function caution({ stack, pending, dropped, olds, news }: Stakes): CodedProblem | undefined {
+export function deletionWarning({ stack, pending, dropped, olds, news }: PendingDeletions): CodedProblem | undefined {
   const problem = (rule: string, fix: string): CodedProblem =>
     codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, fix);
   if (pending.length > 0)
@@ -62,9 +62,9 @@ export function caution({ stack, pending, dropped, olds, news }: Stakes): CodedP
 }
 
 /** For members that stay on machines which Pulumi may delete, although no check can tell. */
-export function droppedWarning(stakes: Stakes): string | undefined {
-  const { olds, news, dropped, stack } = stakes;
-  const moved = [...hostChanges(olds.spec, news.spec).moved.map(({ name }) => name), replacedMember(stakes)];
+export function droppedWarning(deletions: PendingDeletions): string | undefined {
+  const { olds, news, dropped, stack } = deletions;
+  const moved = [...hostChanges(olds.spec, news.spec).moved.map(({ name }) => name), replacedMember(deletions)];
   const stays = (name: string): boolean => namesOf(news.spec).includes(name) && !moved.includes(name);
   const used = dropped.filter(({ hosts }) => hosts.some(stays));
   if (used.length === 0) return undefined;
@@ -73,14 +73,14 @@ export function droppedWarning(stakes: Stakes): string | undefined {
 }
 
 /** The member that this update takes off its machine. The only member of a cluster cannot be replaced. */
-function replacedMember({ olds, news }: Stakes): string | undefined {
+function replacedMember({ olds, news }: PendingDeletions): string | undefined {
   const { replace } = news.spec.rollout;
   const isNew = replace !== undefined && replace !== olds.spec.rollout.replace;
   return isNew && news.spec.replicas > 1 ? withoutToken(replace) : undefined;
 }
 
 function pendingProblem(
-  { olds, news, stack, pending: all }: Stakes,
+  { olds, news, stack, pending: all }: PendingDeletions,
   hosts: string[],
   pending: Pending[],
 ): CodedProblem {

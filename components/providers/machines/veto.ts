@@ -3,7 +3,7 @@ import { codedProblem, type EtcdSpec } from "../../../config";
 import { ANY_FAILURE, Cluster, expected, Refusal } from "../../../rollout";
 import { type Machine, partsOf } from "../../state/machines";
 import { hostsIn, identitiesOf } from "./identities";
-import { canSpareOne, type GuardedInputs, namesOf, type Surroundings } from "./inputs";
+import { canSpareOne, type GuardedInputs, type GuardPorts, namesOf } from "./inputs";
 
 /** As long as an election takes. */
 const LOOKS = 3;
@@ -17,20 +17,20 @@ export class DeletionVeto {
   /** The host or resource that this command has let go, by the ID of the cluster's owner. */
   readonly #released = new Map<string, string>();
 
-  constructor(private readonly surroundings: Surroundings) {}
+  constructor(private readonly guardPorts: GuardPorts) {}
 
   /** `last`: the hosts as the last update has left them. `machines`: empty if the state does not tell which resource goes. */
   async refusal(last: GuardedInputs, machines: Machine[]): Promise<Refusal | undefined> {
     const leaving = await this.#leaving(last, machines);
     if (leaving.length === 0) return undefined;
     const key = `${last.owner} ${last.spec.name}`;
-    const objection = await this.#objection(last, leaving, this.#released.get(key));
-    if (!objection) return void this.#released.set(key, leaving[0]!);
+    const rejection = await this.#objection(last, leaving, this.#released.get(key));
+    if (!rejection) return void this.#released.set(key, leaving[0]!);
     const hosts = leaving.filter((each) => namesOf(last.spec).includes(each));
     const what = hosts.length > 0 ? `the machine of ${hosts.join(", ")}` : "a resource that may be a host's machine";
     const names = machines.map(({ urn }) => partsOf(urn).name).join(", ");
-    const rule = `Pulumi would delete ${what}${names && ` (resource ${names})`} with the member's data before it creates the replacement, and the cluster would lose its quorum: ${objection.why}`;
-    const fix = machines.length > 0 ? objection.fix : "Run pulumi up once without that change, and then make it";
+    const rule = `Pulumi would delete ${what}${names && ` (resource ${names})`} with the member's data before it creates the replacement, and the cluster would lose its quorum: ${rejection.why}`;
+    const fix = machines.length > 0 ? rejection.fix : "Run pulumi up once without that change, and then make it";
     return new Refusal([codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, fix)]);
   }
 
@@ -39,7 +39,7 @@ export class DeletionVeto {
     const gone = last.access.hosts.filter((host) => host.gone).map(({ name }) => name);
     if (gone.length === last.spec.replicas) return [];
     if (machines.length === 0) return [randomUUID()];
-    const { state, resolve } = this.surroundings;
+    const { state, resolve } = this.guardPorts;
     const { entries = [] } = (await state(last.owner)) ?? {};
     const leaving = machines.map(async ({ urn, id, hosts }): Promise<string[]> => {
       const entry = entries.find((each) => each.urn === urn && !each.delete);
@@ -52,7 +52,7 @@ export class DeletionVeto {
     return [...new Set((await Promise.all(leaving)).flat())].filter((name) => !gone.includes(name));
   }
 
-  async #objection(last: GuardedInputs, leaving: string[], released?: string): Promise<Objection | undefined> {
+  async #objection(last: GuardedInputs, leaving: string[], released?: string): Promise<DeletionProblem | undefined> {
     const [first] = leaving;
     if (!canSpareOne(last.spec))
       return {
@@ -82,7 +82,7 @@ export class DeletionVeto {
   /** The machine that goes may be dead already, so it is not asked. */
   async #unhealthy({ spec, access }: GuardedInputs, leaving: string): Promise<string | undefined> {
     const hosts = access.hosts.map((host) => (host.name === leaving ? { ...host, gone: true } : host));
-    const ports = this.surroundings.open(spec, { ...access, hosts });
+    const ports = this.guardPorts.open(spec, { ...access, hosts });
     try {
       for (let look = 1; ; look++) {
         const why = await whyNoQuorum(new Cluster(ports, spec), spec, leaving);
@@ -97,7 +97,7 @@ export class DeletionVeto {
   }
 }
 
-interface Objection {
+interface DeletionProblem {
   why: string;
   fix: string;
 }

@@ -15,8 +15,8 @@ import {
   type MemberVersions,
   type PodAddress,
   type ProbeTarget,
+  type PublicStatus,
   tolerate,
-  type Vitals,
 } from "../../ports";
 import type { Memory } from "../memory";
 import { LineError, type Transport } from "../transport";
@@ -25,7 +25,7 @@ import { Channels } from "./channels";
 import type { MemberCall } from "./client";
 import { EtcdError, isDenial } from "./error";
 import { forwardsToLeader } from "./forwarding";
-import { idIn, storageIn, versionsIn, vitalsIn } from "./metrics";
+import { idIn, publicStatusIn, storageIn, versionsIn } from "./metrics";
 import { Pages } from "./pages";
 import { PeerHistory, roundTripsIn } from "./peers";
 import { probeMember } from "./probe";
@@ -230,12 +230,12 @@ export class EtcdAdapter implements EtcdPort {
     return idIn(await this.#page(pod, "/metrics", deadlineMs), pod, deadlineMs);
   }
 
-  async vitals(pod: PodAddress, deadlineMs: number): Promise<Vitals> {
+  async publicStatus(pod: PodAddress, deadlineMs: number): Promise<PublicStatus> {
     const [metrics, health = ""] = await Promise.all([
       this.#page(pod, "/metrics", deadlineMs),
       this.#page(pod, "/health?serializable=true", deadlineMs).catch(tolerate("no-answer")),
     ]);
-    return { id: idIn(metrics, pod, deadlineMs), ...vitalsIn(metrics, health) };
+    return { id: idIn(metrics, pod, deadlineMs), ...publicStatusIn(metrics, health) };
   }
 
   async peers(pod: PodAddress, deadlineMs: number): Promise<string[]> {

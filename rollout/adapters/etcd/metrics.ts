@@ -1,5 +1,5 @@
 import { METRICS_PORT } from "../../../config";
-import type { Activity, MemberStorage, MemberVersions, PodAddress, Vitals } from "../../ports";
+import type { Activity, MemberStorage, MemberVersions, PodAddress, PublicStatus } from "../../ports";
 import { EtcdError } from "./error";
 
 /** The label of this metric is the member's ID. */
@@ -30,7 +30,7 @@ export function idIn(metrics: string, { pod }: PodAddress, deadlineMs: number): 
 }
 
 /** The state of a member that may refuse every client. */
-export function vitalsIn(metrics: string, health: string): Omit<Vitals, "id"> {
+export function publicStatusIn(metrics: string, health: string): Omit<PublicStatus, "id"> {
   const hasLeader = HAS_LEADER.exec(metrics)?.[1];
   return {
     leads: IS_LEADER.test(metrics),

@@ -30,10 +30,10 @@ function setAside({ dataDir }: HostsSpec): string {
 /** Removes the member's service and its data. A part of the data must never be taken for all of it. */
 export function wipeScript(hosts: HostsSpec, keeps: boolean): string {
   const { staging, kept } = layoutOf(hosts);
-  const [member, doomed] = [quote(`${hosts.dataDir}/member`), quote(`${staging}/.deleted`)];
+  const [member, toDelete] = [quote(`${hosts.dataDir}/member`), quote(`${staging}/.deleted`)];
   const deletion = [
-    `rm -rf ${doomed}`,
-    `if [ -d ${member} ]; then mkdir -p ${quote(staging)}; mv ${member} ${doomed}; rm -rf ${doomed}; fi`,
+    `rm -rf ${toDelete}`,
+    `if [ -d ${member} ]; then mkdir -p ${quote(staging)}; mv ${member} ${toDelete}; rm -rf ${toDelete}; fi`,
     `rmdir ${quote(staging)} 2>/dev/null || true`,
   ];
   return shellScript([

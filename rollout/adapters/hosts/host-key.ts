@@ -13,7 +13,7 @@ const KNOWN_TYPES = ["ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384"
 /** The key that a host must have. It is known before anything is sent to the host. */
 export interface ExpectedKey {
   /** Why a key, in the protocol's format, is not the host's key; undefined if it is. */
-  objection(key: Buffer): string | undefined;
+  rejection(key: Buffer): string | undefined;
   /** Algorithms to request, so that a host with several keys uses the known one. Absent: all algorithms. */
   algorithms?: string[];
 }
@@ -35,15 +35,15 @@ export function expectedKey(access: SshAccess): ExpectedKey {
     throw new Error(`the host's key is not known: ${found}. ${hint}`);
   }
   const expected = oneOf(keys, `${file} has another key`);
-  const objection = (key: Buffer) =>
-    revoked.includes(key.toString("base64")) ? `${describe(key)} is revoked in ${file}` : expected.objection(key);
-  return { ...expected, objection };
+  const rejection = (key: Buffer) =>
+    revoked.includes(key.toString("base64")) ? `${describe(key)} is revoked in ${file}` : expected.rejection(key);
+  return { ...expected, rejection };
 }
 
 function pinnedFingerprint(pinned: string): ExpectedKey {
   const wanted = pinned.replace(/=+$/, "");
   return {
-    objection: (key) =>
+    rejection: (key) =>
       fingerprint(key) === wanted ? undefined : `its key is ${describe(key)}, but the config has ${wanted}`,
   };
 }
@@ -53,7 +53,7 @@ function oneOf(keys: string[], otherwise: string): ExpectedKey {
   const types = keys.map((key) => typeOf(Buffer.from(key, "base64")));
   const algorithms = KNOWN_TYPES.filter((type) => types.includes(type)).flatMap((type) => ALGORITHMS[type] ?? [type]);
   return {
-    objection: (key) =>
+    rejection: (key) =>
       keys.includes(key.toString("base64")) ? undefined : `its key is ${describe(key)}, but ${otherwise}`,
     ...(algorithms.length > 0 && { algorithms }),
   };

@@ -41,7 +41,7 @@ export interface HostState {
   /** The first names in the data directory. */
   data: string[];
   /** The first files in the folder for certificates, if this program has never written to the host. */
-  strangers: string[];
+  foreignFiles: string[];
   /** Service file of the same name that was not written by this program. Its package may have installed it. */
   foreign?: string;
   /** Whether somebody has replaced this program's service file with another. The member then counts as installed and edited. */
@@ -77,7 +77,7 @@ export interface HostState {
 /** Interprets the output of `inspectScript`. */
 export function readState(hosts: HostsSpec, sections: Record<string, string>): HostState {
   const { service = "", process = "", unit = "", next = "", record = "" } = sections;
-  const { files = "", data = "", strangers = "", leaf = "", log = "" } = sections;
+  const { files = "", data = "", foreignFiles = "", leaf = "", log = "" } = sections;
   const properties = Object.fromEntries(
     service
       .split("\n")
@@ -105,7 +105,7 @@ export function readState(hosts: HostsSpec, sections: Record<string, string>): H
     needed: filesIn(overwritten ? next : unit, layoutOf(hosts)),
     files: linesOf(files),
     data: linesOf(data),
-    strangers: linesOf(strangers),
+    foreignFiles: linesOf(foreignFiles),
     foreign: TEMPLATE_HASH in installed ? undefined : foreignUnit(layoutOf(hosts).unit, unit, properties),
     overwritten,
     formerFiles: linesOf(sections.former ?? ""),

@@ -24,13 +24,13 @@ import {
 import { binaryVersions } from "./binary-version";
 import { wipeScript } from "./data-scripts";
 import { readFacts } from "./facts";
+import { foreignFileProblems, otherEtcdOn } from "./foreign-files";
 import type { FormerHosts } from "./former-hosts";
 import type { Host } from "./host";
 import { jointFailure } from "./host-error";
 import type { HostState } from "./host-state";
 import type { NotesFiles } from "./notes";
 import { readFolderScript, removeScript, retireScript, sectionsOf, uninstallScript } from "./scripts";
-import { otherEtcdOn, strangersOn } from "./strangers";
 
 /** What is installed on the hosts: finds what others have there, and starts, restores and removes members. */
 export class Installation implements HostsPort, HostsStopping, HostsDeleting {
@@ -111,7 +111,10 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
     const found = await this.#each(async (host) => {
       const state = await host.state();
       const etcd = state.overwritten ? (await host.foreignMember())?.etcd : undefined;
-      return [...strangersOn(host.name, state, this.#spec, this.#adopts), ...otherEtcdOn(host.name, etcd, this.#spec)];
+      return [
+        ...foreignFileProblems(host.name, state, this.#spec, this.#adopts),
+        ...otherEtcdOn(host.name, etcd, this.#spec),
+      ];
     });
     return found.flat();
   }

@@ -17,8 +17,8 @@ import {
   trialService,
 } from "../../../manifests";
 import type { SecretMaterial } from "../../ports";
+import { putTogether } from "./atomic-write";
 import { stampOf } from "./copied-binary";
-import { putTogether } from "./put-together";
 
 /** Begins a section in a script's output. */
 export const SECTION = "pulumi-etcd-section ";
@@ -109,7 +109,7 @@ export function inspectScript(hosts: HostsSpec): string {
     "  *Result=success*) ;;",
     `  *) ${lastLines} ;;`,
     "esac",
-    "section strangers",
+    "section foreignFiles",
     // This program makes the folder for its state before it writes any certificate.
     `if [ ! -e ${quote(state)} ]; then find ${quote(tls)} ! -type d 2>/dev/null | head -n 4; fi`,
     "section private",

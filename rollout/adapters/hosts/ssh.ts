@@ -201,7 +201,7 @@ export class Ssh {
 
   async #dial(): Promise<Client> {
     const { host, port, user } = this.access;
-    const { objection, algorithms } = this.#expected();
+    const { rejection, algorithms } = this.#expected();
     let refused: string | undefined;
     const config: ConnectConfig = {
       username: user,
@@ -210,7 +210,7 @@ export class Ssh {
       ...this.#identity(),
       ...(algorithms && { algorithms: { serverHostKey: algorithms as ServerHostKeyAlgorithm[] } }),
       hostVerifier: (key: Buffer) => {
-        refused = objection(key);
+        refused = rejection(key);
         return refused === undefined;
       },
     };

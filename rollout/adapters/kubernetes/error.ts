@@ -1,6 +1,6 @@
 import type { FailureCode } from "../../../config";
 import { Failure, type FailureKind } from "../../ports";
-import { objectionIn } from "./objection";
+import { rejectionIn } from "./rejection";
 
 /** Why a call to Kubernetes failed. */
 export type KubeErrorReason =
@@ -79,7 +79,7 @@ export class KubeError extends Failure {
     this.statusReason = details.statusReason;
     this.server = server;
     this.detail = detail;
-    if (reason === "Forbidden" || reason === "Invalid") this.objection = objectionIn(detail);
+    if (reason === "Forbidden" || reason === "Invalid") this.rejection = rejectionIn(detail);
   }
 }
 

@@ -1,13 +1,13 @@
 import type { KubeObject } from "../../../manifests";
 import type { Listed } from "../../ports";
 import { programExit } from "../exit-reason";
-import { objectionIn } from "./objection";
 import { containers, type PodObject } from "./pod";
+import { rejectionIn } from "./rejection";
 
 /** Adds what only the logs of a Pod or the message of an Event tell. */
 export function listed(object: KubeObject): Listed {
   if (object.type === "Warning" && typeof object.message === "string")
-    return { ...object, objection: objectionIn(object.message) };
+    return { ...object, rejection: rejectionIn(object.message) };
   const exits = containers(object as PodObject).flatMap(({ name, state }) => {
     if (!state?.terminated?.exitCode) return [];
     const { exitCode: code, reason = `exit code ${code}`, message = "" } = state.terminated;

@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../../manifests";
 import type { HostsCluster, KubeCluster } from "../../cluster";
 import type { KubePorts, Named } from "../../ports";
-import type { Claim } from "../claim";
+import type { Pvc } from "../claim";
 
 /** What is to be deleted, and why. The reason decides what must be proven first. */
 export type Deletion = OfClaims | OfBackupClaim | OnHosts;
@@ -17,7 +17,7 @@ export interface OfClaims {
   reason: Asked | "never-written" | "copy" | "scratch";
   cluster: KubeCluster;
   /** As the caller has read them. A later claim of the same name stays. */
-  claims: (KubeObject & Claim)[];
+  claims: (KubeObject & Pvc)[];
 }
 
 /** The claim for snapshots, if it has never had a volume. */

@@ -1,7 +1,7 @@
 import type { Cluster } from "../../cluster";
 import type { LivePod } from "../../ports";
 import { LeaderWatch, mayHideQuorum } from "../leaderless";
-import type { StopObstacle } from "./reasons";
+import type { StopProblem } from "./reasons";
 
 /**
  * The proof that a running member is no part of a quorum. Only the member itself can give it: one that is silent, or whose pod is
@@ -11,7 +11,7 @@ export async function proveCutOff(
   cluster: Cluster,
   { name, uid }: LivePod,
   watch = new LeaderWatch(cluster),
-): Promise<StopObstacle> {
+): Promise<StopProblem> {
   const report = await watch.look();
   if (!report.cutOff.some((pod) => pod.name === name && pod.uid === uid))
     return `${name} has not shown that it stays without a leader`;

@@ -2,12 +2,12 @@ import { memberName } from "../../../config";
 import { type Cluster, FatalError, isRegisteredAt, ordinalOf } from "../../cluster";
 import { type Member, tolerate } from "../../ports";
 import { readLedger } from "../../requests";
-import type { StopObstacle, Target } from "./reasons";
+import type { StopProblem, Target } from "./reasons";
 
 /* The proofs for stops that need no quorum afterwards. */
 
 /** The member list needs a quorum, so it is never the outdated one of a member that is cut off. */
-export async function proveNoVote(cluster: Cluster, target: Target): Promise<StopObstacle> {
+export async function proveNoVote(cluster: Cluster, target: Target): Promise<StopProblem> {
   const members = await cluster.members(await cluster.allPods());
   const voter = members.find((member) => !member.isLearner && isStoppedBy(cluster, member, target));
   return voter && `${nameOf(cluster, voter)} has a vote`;
@@ -32,8 +32,8 @@ function nameOf({ spec }: Cluster, member: Member): string {
 /** Waiting would not help: the update was planned for a cluster that does not run. */
 export async function proveNeverFormed(cluster: Cluster): Promise<undefined> {
   const pods = await cluster.allPods();
-  const vitals = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(tolerate("no-answer"))));
-  const serving = pods.find(({ ready, failure }, index) => ready || failure?.isSidecar || vitals[index]?.leads);
+  const publicStatus = await Promise.all(pods.map((pod) => cluster.publicStatus(pod).catch(tolerate("no-answer"))));
+  const serving = pods.find(({ ready, failure }, index) => ready || failure?.isSidecar || publicStatus[index]?.leads);
   if (serving)
     throw new FatalError(
       "ETCD_CHANGED_EXTERNALLY",
@@ -42,7 +42,7 @@ export async function proveNeverFormed(cluster: Cluster): Promise<undefined> {
 }
 
 /** Only the ledger lets the next update start the members again. A workload that keeps all its pods needs no entry. */
-export async function proveRestoring(cluster: Cluster, target: Target): Promise<StopObstacle> {
+export async function proveRestoring(cluster: Cluster, target: Target): Promise<StopProblem> {
   const workload = await cluster.workload();
   if ("scaled" in target && workload && target.replicas >= workload.replicas) return undefined;
   const { restoring } = await readLedger(cluster, workload);

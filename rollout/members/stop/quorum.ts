@@ -1,39 +1,39 @@
 import { type Cluster, FatalError, type Journal, refuseForeignTemplate } from "../../cluster";
 import { deletedClaim, keepsVolume } from "../../data";
 import { needsEveryVoter } from "../../plan";
-import { type LivePod, tolerate, type Vitals } from "../../ports";
+import { type LivePod, type PublicStatus, tolerate } from "../../ports";
 import { whyNotStop } from "../../scheduling";
-import { cachedForMs, heirAmong } from "../ages";
-import type { Verdict } from "../health";
+import { cachedForMs, pickSuccessor } from "../ages";
+import type { ClusterHealth } from "../health";
 import { type HealthCheck, mayVote, votingHealth } from "../health-check";
 import { moveLeader, moveLeaderWithoutDials } from "../leadership";
 import { proveCutOff } from "./cut-off";
-import { type Drain, LEADS, overridesBudget, type Restart, type StopObstacle } from "./reasons";
+import { type Drain, LEADS, overridesBudget, type Restart, type StopProblem } from "./reasons";
 
 /* The proofs that the cluster can do without a member that has a vote. */
 
 /** The slow checks come first. The last look takes one round trip, and nothing comes between it and the stop. */
-export async function proveRestart(cluster: Cluster, restart: Restart): Promise<StopObstacle> {
+export async function proveRestart(cluster: Cluster, restart: Restart): Promise<StopProblem> {
   const { reason, pod, workload } = restart;
-  const [hindrance, lastLook] = await Promise.all([
+  const [restartProblem, lastLook] = await Promise.all([
     whyNotStop(cluster, pod, workload, !overridesBudget(reason, pod)),
     prepareLook(cluster, restart),
   ]);
-  const [objection, keepsData, live] = await Promise.all([lastLook(), keepsVolume(cluster, pod), cluster.workload()]);
+  const [rejection, keepsData, live] = await Promise.all([lastLook(), keepsVolume(cluster, pod), cluster.workload()]);
   if (!keepsData) {
     const { rule, fix } = deletedClaim(cluster.spec, pod.name);
     throw new FatalError("ETCD_RESTART_BLOCKED", `${rule}. ${fix}`);
   }
-  return refuseForeignTemplate(live, workload.updateRevision) ?? hindrance ?? objection;
+  return refuseForeignTemplate(live, workload.updateRevision) ?? restartProblem ?? rejection;
 }
 
 async function prepareLook(
   cluster: Cluster,
   { reason, pod, watch, health = votingHealth(cluster) }: Restart,
-): Promise<() => Promise<StopObstacle>> {
+): Promise<() => Promise<StopProblem>> {
   if (reason === "trust-repair-with-pause") return async () => undefined;
   // The status of a pod lags behind its process.
-  if (!mayVote(pod) && !(await vitalsOf(cluster, pod))) return () => proveDown(cluster, pod);
+  if (!mayVote(pod) && !(await publicStatusOf(cluster, pod))) return () => proveDown(cluster, pod);
   if (reason === "trust-repair") return () => proveByMetrics(cluster, pod);
   if (reason === "cut-off") return () => proveCutOff(cluster, pod, watch);
   const exempt = pod.ready ? undefined : pod.name;
@@ -45,28 +45,28 @@ async function prepareLook(
  * Members that cannot dial their peers would never pass the checks of connections and renewals. Those that have restarted can dial
  * everybody once DNS has all addresses.
  */
-async function askWithoutDials(health: HealthCheck, exempt: string | undefined): Promise<Verdict | string> {
+async function askWithoutDials(health: HealthCheck, exempt: string | undefined): Promise<ClusterHealth | string> {
   const { cluster } = health;
   if (cachedForMs(cluster, await cluster.pods()) > 0) return "DNS may still have the old address of a member";
   return health.ask(exempt);
 }
 
-export async function proveDrain(cluster: Cluster, { pod, health }: Drain): Promise<StopObstacle> {
+export async function proveDrain(cluster: Cluster, { pod, health }: Drain): Promise<StopProblem> {
   const verdict = await health.askWithout(pod.name);
   return typeof verdict === "string" ? verdict : proveQuorum(cluster, pod, verdict, false);
 }
 
-async function proveDown(cluster: Cluster, { name }: LivePod): Promise<StopObstacle> {
+async function proveDown(cluster: Cluster, { name }: LivePod): Promise<StopProblem> {
   const pods = await cluster.allPods();
   return pods.some((pod) => pod.name === name && mayVote(pod)) ? `${name} runs again` : undefined;
 }
 
 /** Whether the voters that have answered a health check are a majority without this one. */
-export function keepsQuorumWithout({ members, voters = [] }: Verdict, name: string): boolean {
+export function keepsQuorumWithout({ members, voters = [] }: ClusterHealth, name: string): boolean {
   return 2 * voters.filter(({ pod }) => pod.name !== name).length > votersIn(members);
 }
 
-function votersIn(members: Verdict["members"]): number {
+function votersIn(members: ClusterHealth["members"]): number {
   return members.filter(({ isLearner }) => !isLearner).length;
 }
 
@@ -74,9 +74,9 @@ function votersIn(members: Verdict["members"]): number {
 async function proveQuorum(
   cluster: Cluster,
   { name }: LivePod,
-  verdict: Verdict,
+  verdict: ClusterHealth,
   mayPause: boolean,
-): Promise<StopObstacle> {
+): Promise<StopProblem> {
   if (!keepsQuorumWithout(verdict, name) && !(mayPause && needsEveryVoter(votersIn(verdict.members))))
     return noQuorum(name);
   const others = (verdict.voters ?? []).filter(({ pod }) => pod.name !== name);
@@ -96,12 +96,12 @@ async function proveQuorum(
 }
 
 /** Members that refuse the update's client still answer on their metrics port, and their probes need a leader. */
-async function proveByMetrics(cluster: Cluster, pod: LivePod): Promise<StopObstacle> {
-  const isLeader = (await vitalsOf(cluster, pod))?.leads;
-  if (isLeader && (await heirOf(cluster, pod))) return LEADS;
+async function proveByMetrics(cluster: Cluster, pod: LivePod): Promise<StopProblem> {
+  const isLeader = (await publicStatusOf(cluster, pod))?.leads;
+  if (isLeader && (await successorOf(cluster, pod))) return LEADS;
   const [pods, old] = await Promise.all([cluster.pods(), cluster.oldPods()]);
   const serving = pods.filter(({ name, ready, failure }) => name !== pod.name && (ready || failure?.isSidecar));
-  const answers = await Promise.all(serving.map((each) => vitalsOf(cluster, each)));
+  const answers = await Promise.all(serving.map((each) => publicStatusOf(cluster, each)));
   const up = answers.filter(Boolean).length + old.filter(({ ready }) => ready).length;
   const voters = cluster.spec.replicas + old.length;
   const hasNoQuorum = !isLeader && !pod.ready && up === 0;
@@ -112,25 +112,25 @@ function noQuorum(name: string): string {
   return `the other members would have no quorum without ${name}`;
 }
 
-function vitalsOf(cluster: Cluster, pod: LivePod): Promise<Vitals | undefined> {
-  return cluster.vitals(pod).catch(tolerate("no-answer"));
+function publicStatusOf(cluster: Cluster, pod: LivePod): Promise<PublicStatus | undefined> {
+  return cluster.publicStatus(pod).catch(tolerate("no-answer"));
 }
 
 /** Undefined if there is no other voter, or if the members do not pass the health check. */
-async function heirOf(cluster: Cluster, leader: LivePod): Promise<LivePod | undefined> {
+async function successorOf(cluster: Cluster, leader: LivePod): Promise<LivePod | undefined> {
   const verdict = await votingHealth(cluster).ask();
   if (typeof verdict === "string") return undefined;
-  return heirAmong(verdict.voters!.map(({ pod }) => pod).filter(({ name }) => name !== leader.name));
+  return pickSuccessor(verdict.voters!.map(({ pod }) => pod).filter(({ name }) => name !== leader.name));
 }
 
 /** The stop needs a new proof afterwards, so this always returns something to wait for. */
 export async function handOver(cluster: Cluster, restart: Restart, journal: Journal): Promise<string> {
   const { pod } = restart;
   if (restart.reason === "rejoined") return handOverToRestarted(cluster, restart, journal);
-  const heir = await heirOf(cluster, pod);
-  if (!heir) return `${pod.name} leads, and cannot hand over now`;
+  const successor = await successorOf(cluster, pod);
+  if (!successor) return `${pod.name} leads, and cannot hand over now`;
   return (
-    (await moveLeader(votingHealth(cluster), { member: pod.name, heir: heir.name }, journal)) ??
+    (await moveLeader(votingHealth(cluster), { member: pod.name, successor: successor.name }, journal)) ??
     `${pod.name} has just led`
   );
 }

@@ -62,7 +62,7 @@ export type Target =
 export const LEADS = Symbol();
 
 /** What a proof finds: nothing, a leader, or what there is to wait for. */
-export type StopObstacle = string | typeof LEADS | undefined;
+export type StopProblem = string | typeof LEADS | undefined;
 
 /** The part of a workload that scales it, and leaves its other fields to their managers. */
 export function scaling({ object }: LiveWorkload, replicas: number, fieldManager: string): Target {

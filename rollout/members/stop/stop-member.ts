@@ -3,15 +3,15 @@ import type { LivePod } from "../../ports";
 import type { StoppingHostsPorts, StoppingKubePorts } from "../../ports/stopping";
 import { proveNeverFormed, proveNoVote, proveRestoring } from "./no-vote";
 import { handOver, proveDrain, proveRestart } from "./quorum";
-import { LEADS, overridesBudget, type Stop, type StopObstacle } from "./reasons";
+import { LEADS, overridesBudget, type Stop, type StopProblem } from "./reasons";
 
 /**
  * The only function that stops members. It makes one attempt: it looks at the members, and acts right afterwards if they
  * prove what the reason demands. Otherwise it returns what there is to wait for.
  */
 export async function stopMember(cluster: Cluster, stop: Stop): Promise<{ done: "stopped" | "leads" } | string> {
-  const objection = await prove(cluster, stop);
-  if (objection !== LEADS) return objection ?? (await act(cluster, stop)) ?? { done: "stopped" };
+  const rejection = await prove(cluster, stop);
+  if (rejection !== LEADS) return rejection ?? (await act(cluster, stop)) ?? { done: "stopped" };
   return "journal" in stop && stop.journal ? handOver(cluster, stop, stop.journal) : { done: "leads" };
 }
 
@@ -27,7 +27,7 @@ export function awaitStop(cluster: Cluster, what: string, stop: Stop): Promise<v
   return cluster.wait("ETCD_QUORUM_AT_RISK", what, async () => (await tryStop(cluster, stop)) ?? { done: undefined });
 }
 
-async function prove(cluster: Cluster, stop: Stop): Promise<StopObstacle> {
+async function prove(cluster: Cluster, stop: Stop): Promise<StopProblem> {
   switch (stop.reason) {
     case "learner":
     case "removed":

@@ -1,9 +1,9 @@
 import { memberName, usesPeerServices } from "../../../config";
 import type { KubeAction, Part, Planning } from "../../action";
 import {
+  assertAuthentication,
   checkRestoreSource,
   deletedWorkloadNote,
-  demandAuthentication,
   findTraces,
   wrongContextProblem,
 } from "../../checks";
@@ -13,19 +13,19 @@ import type { PlanStep } from "../../plan";
 import type { KubePorts } from "../../ports";
 import { dueSource, EVERY_REQUEST, type Ledger } from "../../requests";
 import type { Trust } from "../../x509";
-import { createStopped, oldSetRemarks, planMigration } from "../migrate";
+import { createStopped, oldStatefulSetNotes, planMigration } from "../migrate";
 import { ADD_PEER_SERVICES } from "../peers";
 import { planSize, sizePlanStep } from "../resize";
 import { callOffStep, firstRestore, planRestore, recordFirstRestore } from "../restore";
 import { classWarnings } from "./classes";
-import { leftVolumeRemarks } from "./left-volumes";
+import { leftoverVolumeNotes } from "./left-volumes";
 import { startOver } from "./start-over";
 
 export { findAttempt, isUnformed, isVacant } from "./attempt";
-export { explainHang } from "./hang";
 export { clearLeftPlace } from "./left-place";
 export { findSeeded } from "./seeded";
 export { deleteReplaced, setStoppedWorkload, startMembers } from "./start-over";
+export { explainStartTimeout } from "./start-timeout";
 export type { Attempt } from "./types";
 export { startOver };
 
@@ -63,18 +63,18 @@ export async function planNewCluster(planning: Planning<KubePorts>): Promise<Par
   const restoring = await firstRestore(cluster, review.ledger);
   if (!restoring) refuse(await checkVolumes(cluster));
   if (!restoring && previous && !spec.migrate) refuse(await lostClusterProblems(cluster));
-  await demandAuthentication(cluster, []);
+  await assertAuthentication(cluster, []);
   const asked = restoring?.phase === undefined ? restoring?.token : dueSource(review);
   const plan = spec.migrate
     ? await planMigration(cluster)
     : await planData(observation, { ...review.ledger, restoring }, asked);
   const notes = [...(traces ? deletedWorkloadNote(spec, traces) : []), ...plan.notes];
-  const old = await oldSetRemarks(cluster);
+  const old = await oldStatefulSetNotes(cluster);
   const ended = restoring ? undefined : review.ledger.restoring;
   const steps = [...(ended ? [callOffStep(ended)] : []), ...plan.steps];
   if (usesPeerServices(spec) && steps.some(({ kind }) => kind === "start" || kind === "resume"))
     steps.push(ADD_PEER_SERVICES);
-  const left = await leftVolumeRemarks(cluster, Boolean(previous || restoring || planning.did(startOver)));
+  const left = await leftoverVolumeNotes(cluster, Boolean(previous || restoring || planning.did(startOver)));
   const warnings = [...left.warnings, ...(await classWarnings(cluster)), ...(old.warnings ?? [])];
   return { steps, notes: [...notes, ...left.notes, ...old.notes], warnings };
 }

@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../../config";
-import type { Claim } from "../../checks";
+import type { OwnerClaim } from "../../checks";
 import { Cluster, Journal, withLease } from "../../cluster";
 import { forgetCluster } from "../../data";
 import type { KubePorts } from "../../ports";
@@ -11,7 +11,7 @@ export async function clearLeftPlace(
   ports: KubePorts,
   left: EtcdSpec,
   wanted: EtcdSpec,
-  claim: Claim & { holder: string },
+  claim: OwnerClaim & { holder: string },
 ): Promise<void> {
   await withLease(ports, left, claim.holder, async (guarded) => {
     const cluster = new Cluster(guarded, left);

@@ -29,7 +29,7 @@ export async function foreignClaimsWarning(cluster: KubeCluster): Promise<string
 }
 
 /** What the plan of a new cluster says of the others. `isRetry`: whether an earlier attempt may have made them. */
-export async function leftVolumeRemarks(
+export async function leftoverVolumeNotes(
   cluster: KubeCluster,
   isRetry: boolean,
 ): Promise<Required<Pick<Part, "notes" | "warnings">>> {

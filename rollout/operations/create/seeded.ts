@@ -8,7 +8,7 @@ import {
   restoreJobName,
 } from "../../../config";
 import { OWNER } from "../../../manifests";
-import { type Claim, isOurs, volumeRightsProblems } from "../../checks";
+import { isOurs, type OwnerClaim, volumeRightsProblems } from "../../checks";
 import { isBeingDeleted, isMigrated, type KubeCluster, refuse } from "../../cluster";
 import {
   claimName,
@@ -37,7 +37,11 @@ const ANSWER_MS = 30_000;
  * The seeded attempt in the place of `cluster`, if `wanted` changes a key that is fixed in it. Throws `Refusal` if its volumes may
  * have more than copies. Only for a cluster whose workload Pulumi does not know.
  */
-export async function findSeeded(cluster: KubeCluster, claim: Claim, wanted: EtcdSpec): Promise<Attempt | undefined> {
+export async function findSeeded(
+  cluster: KubeCluster,
+  claim: OwnerClaim,
+  wanted: EtcdSpec,
+): Promise<Attempt | undefined> {
   const { spec } = cluster;
   // The checks that follow name the missing permission, or kind of workload.
   const workload = await cluster.workload().catch(tolerate("forbidden", "not-found"));

@@ -13,7 +13,7 @@ import { HealthCheck, moveLeader, NO_SPACE, readHealth } from "../../members";
 import type { MaintenanceStep } from "../../plan";
 import { ANY_FAILURE, expected, type LivePod } from "../../ports";
 import { changeLedger, withEntry } from "../../requests";
-import { demandRoom, diskFull } from "./disk-space";
+import { assertFreeSpace, diskFull } from "./disk-space";
 import { failIfKilledByProbe } from "./liveness";
 import { type MaintenanceState, nextMaintenanceStep } from "./next-step";
 import { doneFor, maintenanceState, needsAlarms, type Task } from "./plan";
@@ -21,7 +21,7 @@ import { writeProgress } from "./progress";
 import { readStorage } from "./storage";
 
 /** The members at one moment, at which all of them are healthy. */
-interface Look {
+interface Observed {
   pods: LivePod[];
   health: HealthCheck;
   state: MaintenanceState;
@@ -71,7 +71,7 @@ export class Defragmentation {
   }
 
   /** Returns the reasons if a member is not healthy. */
-  private async look(): Promise<Look | string> {
+  private async look(): Promise<Observed | string> {
     const health = new HealthCheck(this.cluster, () => readHealth(this.cluster, undefined, [NO_SPACE]));
     const verdict = await health.ask();
     if (typeof verdict === "string") return verdict;
@@ -84,14 +84,14 @@ export class Defragmentation {
   }
 
   /** Returns what there is to wait for; undefined if the step is done. */
-  private async perform(step: MaintenanceStep, look: Look): Promise<string | undefined> {
+  private async perform(step: MaintenanceStep, look: Observed): Promise<string | undefined> {
     switch (step.kind) {
       case "compact":
         await this.compact(step.keep, look);
         break;
       case "move-leader": {
-        const obstacle = await moveLeader(look.health, step, this.journal);
-        if (obstacle) return obstacle;
+        const problem = await moveLeader(look.health, step, this.journal);
+        if (problem) return problem;
         break;
       }
       case "defragment": {
@@ -111,7 +111,7 @@ export class Defragmentation {
     return undefined;
   }
 
-  private async compact(keep: number, { pods }: Look): Promise<void> {
+  private async compact(keep: number, { pods }: Observed): Promise<void> {
     const { etcd } = this.cluster.ports;
     const { revision, size } = await this.cluster.askAny(pods, (address) => etcd.storage(address, CALL_DEADLINE_MS));
     const oldest = revision - BigInt(keep);
@@ -141,14 +141,14 @@ export class Defragmentation {
   }
 
   /** Returns the size of the database before and after. */
-  private async defragment(member: string, { pods }: Look): Promise<string> {
+  private async defragment(member: string, { pods }: Observed): Promise<string> {
     const pod = pods.find(({ name }) => name === member)!;
     const before = await this.cluster.storage(pod);
-    await demandRoom(this.cluster, pod, before);
+    await assertFreeSpace(this.cluster, pod, before);
     const answer = async () => {
       await this.renewLease();
       // etcd 3.5 tells the size meanwhile.
-      if (failure && (await this.cluster.vitals(pod)).activity === "defragmenting") return "it still defragments";
+      if (failure && (await this.cluster.publicStatus(pod)).activity === "defragmenting") return "it still defragments";
       return { done: await this.cluster.storage(pod) };
     };
     const { clock } = this.cluster.ports;
@@ -175,7 +175,7 @@ export class Defragmentation {
   }
 
   /** etcd would raise the alarm again at the next write if a database still had its maximum size. */
-  private async disarm({ pods }: Look): Promise<void> {
+  private async disarm({ pods }: Observed): Promise<void> {
     const { etcd } = this.cluster.ports;
     const all = await readStorage(this.cluster, pods);
     const full = all.find(({ size, quota }) => quota !== undefined && size >= quota);

@@ -5,7 +5,7 @@ import { shortageOf, skips } from "../../scheduling";
 /* A defragmentation that runs out of space leaves its partial copy behind, so the disk stays full. It must not be tried, or repeated. */
 
 /** Why a member is not defragmented, and the ways out; undefined if it has room. `grownTo`: see `shortageOf`. */
-export async function whyNoRoom(
+export async function whyNoDiskSpace(
   cluster: Cluster,
   pod: LivePod,
   storage: MemberStorage,
@@ -18,8 +18,8 @@ export async function whyNoRoom(
 }
 
 /** For the member's turn: only the compaction before it shows how large the copy is. */
-export async function demandRoom(cluster: Cluster, pod: LivePod, storage: MemberStorage): Promise<void> {
-  const why = await whyNoRoom(cluster, pod, storage);
+export async function assertFreeSpace(cluster: Cluster, pod: LivePod, storage: MemberStorage): Promise<void> {
+  const why = await whyNoDiskSpace(cluster, pod, storage);
   if (why) throw new FatalError("ETCD_VOLUME_UNAVAILABLE", `${pod.name} is not defragmented: ${why}`);
 }
 

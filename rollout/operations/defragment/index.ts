@@ -14,7 +14,7 @@ export { readStorage, storageNotes } from "./storage";
 export const DEFRAGMENT: RequestRule = {
   kind: "defragment",
   isTooEarly: ({ observation, previous }) => !observation.workload || !previous,
-  caseOf: () => ({ isBegun: false, isCalledFor: false, obstacle: async () => undefined }),
+  caseOf: () => ({ isBegun: false, isCalledFor: false, problem: async () => undefined }),
 };
 
 /** Compacts the history and defragments the members, one at a time. */

@@ -29,8 +29,8 @@ export function nextMaintenanceStep(state: MaintenanceState): MaintenanceStep | 
     leader,
   );
   if (!next) return isFull ? { kind: "disarm" } : undefined;
-  const heir = next.name === leader ? transferee(members, next.name) : undefined;
-  if (heir) return { kind: "move-leader", member: next.name, heir: heir.name };
+  const successor = next.name === leader ? transferee(members, next.name) : undefined;
+  if (successor) return { kind: "move-leader", member: next.name, successor: successor.name };
   return { kind: "defragment", member: next.name };
 }
 
@@ -40,7 +40,7 @@ export function afterStep(state: MaintenanceState, step: MaintenanceStep): Maint
     case "compact":
       return { ...state, defragmented: [] };
     case "move-leader":
-      return { ...state, leader: step.heir };
+      return { ...state, leader: step.successor };
     case "defragment":
       return { ...state, defragmented: [...(state.defragmented ?? []), step.member] };
     case "disarm":

@@ -2,7 +2,7 @@ import { type EtcdSpec, quantityValue } from "../../../config";
 import { bytes, FULL, type Observation } from "../../cluster";
 import { NO_SPACE } from "../../members";
 import { tolerate } from "../../ports";
-import { whyNoRoom } from "./disk-space";
+import { whyNoDiskSpace } from "./disk-space";
 import { type MaintenancePlan, planMaintenance } from "./plan";
 import { type NamedStorage, readStorage } from "./storage";
 
@@ -59,7 +59,12 @@ async function shortageWarning(
   storage: NamedStorage,
 ): Promise<string | undefined> {
   // Volumes grow before any defragmentation.
-  const why = await whyNoRoom(cluster, pods.find(({ name }) => name === storage.name)!, storage, spec.storage.size);
+  const why = await whyNoDiskSpace(
+    cluster,
+    pods.find(({ name }) => name === storage.name)!,
+    storage,
+    spec.storage.size,
+  );
   return why && `etcd:maintenance.defragmentAbove leaves out ${storage.name}: ${why}`;
 }
 

@@ -2,12 +2,12 @@ import { type CodedProblem, describeProblem, type EtcdSpec, memberName, problem 
 import { FatalError, type KubeCluster, type KubeObservation, templateStorage } from "../../cluster";
 import {
   asksOtherSize,
-  type Claim,
   claimName,
   isLess,
   isMisplaced,
   keptOrdinals,
   ownStorage,
+  type Pvc,
   readClaim,
 } from "../../data";
 import type { PlanStep } from "../../plan";
@@ -98,7 +98,7 @@ export async function growVolumes(
 }
 
 /** Why a volume has not the size yet; undefined if it has, or if the claim does not exist. */
-function whyUngrown(claim: Claim | undefined, size: string): string | undefined {
+function whyUngrown(claim: Pvc | undefined, size: string): string | undefined {
   const { spec, status } = claim ?? {};
   const asked = spec?.resources?.requests?.storage;
   if (isLess(asked, size)) return `it asks for ${asked}`;
@@ -110,7 +110,7 @@ function whyUngrown(claim: Claim | undefined, size: string): string | undefined 
 }
 
 /** Whether the storage system has given up on the present request. Its verdict on an earlier one stays for a while. */
-function isInfeasible(claim: Claim): boolean {
+function isInfeasible(claim: Pvc): boolean {
   const { allocatedResources, allocatedResourceStatuses } = claim.status ?? {};
   const tried = allocatedResources?.storage;
   // Older releases of Kubernetes say "Failed".

@@ -6,7 +6,7 @@ import type { Place } from "../../requests";
 import { sizePlanStep } from "../resize";
 
 /** A member whose host is not in the config any more. */
-export interface Leaver {
+export interface LeavingMember {
   name: string;
   entry: Member;
   /** Absent: its machine does not answer. */
@@ -14,10 +14,10 @@ export interface Leaver {
 }
 
 export interface DepartureState {
-  leavers: Leaver[];
+  leavingMembers: LeavingMember[];
   leader?: string | undefined;
   /** A member that stays, and can lead. */
-  heir?: string | undefined;
+  successor?: string | undefined;
 }
 
 /** Members that somebody else has added are not among them. `dropped`: the hosts that may have left the config. */
@@ -26,52 +26,58 @@ export async function readDeparture(
   dropped: Place[],
   { members, pods, leader }: Pick<Members, "members" | "pods" | "leader">,
 ): Promise<DepartureState> {
-  const leavers: Leaver[] = [];
+  const leavingMembers: LeavingMember[] = [];
   for (const entry of members.filter((member) => ordinalOf(cluster.spec, member) === undefined)) {
     const host = dropped.find((each) => isRegisteredAt(entry, each));
-    if (host) leavers.push({ name: host.name, entry, pod: await cluster.ports.hosts.formerPod(host) });
+    if (host) leavingMembers.push({ name: host.name, entry, pod: await cluster.ports.hosts.formerPod(host) });
   }
-  return { leavers, leader, heir: pods.find(({ ready }) => ready)?.name };
+  return { leavingMembers, leader, successor: pods.find(({ ready }) => ready)?.name };
 }
 
 /** Members that are down go first, so that the others keep their quorum. The leader goes last. */
-export function nextDeparture({ leavers, leader, heir }: DepartureState): SizeStep | undefined {
-  const rank = ({ name, pod }: Leaver): number => (name === leader ? 2 : Number(pod?.ready ?? false));
-  const [first] = [...leavers].sort((a, b) => rank(a) - rank(b));
+export function nextDeparture({ leavingMembers, leader, successor }: DepartureState): SizeStep | undefined {
+  const rank = ({ name, pod }: LeavingMember): number => (name === leader ? 2 : Number(pod?.ready ?? false));
+  const [first] = [...leavingMembers].sort((a, b) => rank(a) - rank(b));
   if (!first) return undefined;
   const { name: member, pod } = first;
-  return member === leader && pod && heir ? { kind: "move-leader", member, heir } : { kind: "remove", member };
+  return member === leader && pod && successor
+    ? { kind: "move-leader", member, successor }
+    : { kind: "remove", member };
 }
 
 export function afterDeparture(state: DepartureState, step: SizeStep): DepartureState {
-  if (step.kind === "move-leader") return { ...state, leader: step.heir };
-  return { ...state, leavers: state.leavers.filter(({ name }) => name !== step.member) };
+  if (step.kind === "move-leader") return { ...state, leader: step.successor };
+  return { ...state, leavingMembers: state.leavingMembers.filter(({ name }) => name !== step.member) };
 }
 
 /** The health of the members that stay. Hosts that have no vote yet get it afterwards. */
-export function healthOfStaying(cluster: HostsCluster, { leavers }: DepartureState, members: Member[]): HealthCheck {
+export function healthOfStaying(
+  cluster: HostsCluster,
+  { leavingMembers }: DepartureState,
+  members: Member[],
+): HealthCheck {
   const joining = cluster.spec.hosts!.members.filter((_, i) => memberAt(cluster, i, members)?.isLearner ?? true);
-  const absent = [...joining, ...leavers.map(({ entry }) => entry)].map(({ name }) => name);
+  const absent = [...joining, ...leavingMembers.map(({ entry }) => entry)].map(({ name }) => name);
   return new HealthCheck(cluster, () => readHealth(cluster, undefined, [], absent));
 }
 
-interface Look extends Members, DepartureState {
+interface Observed extends Members, DepartureState {
   leader: string | undefined;
 }
 
-export class Departure implements StepwiseChange<Look, SizeStep> {
+export class Departure implements StepwiseChange<Observed, SizeStep> {
   constructor(
     private readonly cluster: HostsCluster,
     private readonly dropped: Place[],
     private readonly journal: Journal,
   ) {}
 
-  async look(): Promise<Look> {
+  async look(): Promise<Observed> {
     const found = await readMembers(this.cluster, this.journal);
     return { ...(await readDeparture(this.cluster, this.dropped, found)), ...found };
   }
 
-  next(look: Look): SizeStep | undefined {
+  next(look: Observed): SizeStep | undefined {
     return nextDeparture(look);
   }
 
@@ -83,13 +89,13 @@ export class Departure implements StepwiseChange<Look, SizeStep> {
     return "UpdateDatabase";
   }
 
-  shows({ leavers, leader }: Look, { kind, member }: SizeStep): boolean {
-    return kind === "move-leader" ? leader !== member : !leavers.some(({ name }) => name === member);
+  shows({ leavingMembers, leader }: Observed, { kind, member }: SizeStep): boolean {
+    return kind === "move-leader" ? leader !== member : !leavingMembers.some(({ name }) => name === member);
   }
 
-  async act(look: Look, step: SizeStep): Promise<string | undefined> {
+  async act(look: Observed, step: SizeStep): Promise<string | undefined> {
     const health = healthOfStaying(this.cluster, look, look.members);
-    const { entry, pod } = look.leavers.find(({ name }) => name === step.member)!;
+    const { entry, pod } = look.leavingMembers.find(({ name }) => name === step.member)!;
     if (step.kind === "move-leader") return moveLeader(health, step, this.journal, pod);
     return removeMember(health, { ...entry, pod }, look.pods);
   }

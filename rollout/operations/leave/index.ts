@@ -38,13 +38,13 @@ export const leave: HostsOperation<Place[]> = {
     const state = await readDeparture(cluster, dropped, { members, pods, leader });
     const shut = await lastingProblem(cluster.ports.clock, () => healthOfStaying(cluster, state, members).problem());
     if (shut) throw refusal(shut, ", and check that you have removed the right host");
-    const left = members.filter((member) => !state.leavers.some(({ entry }) => entry === member));
+    const left = members.filter((member) => !state.leavingMembers.some(({ entry }) => entry === member));
     const { steps } = allSteps(state, nextDeparture, afterDeparture);
-    const heir = steps.find((step) => step.kind === "move-leader")?.heir;
+    const successor = steps.find((step) => step.kind === "move-leader")?.successor;
     return {
       steps: steps.map(sizePlanStep),
       notes: left.length === 1 && members.length > 2 ? [TWO_MEMBERS] : [],
-      after: { observation: { ...observation, members: left, ...(heir && { leader: heir }) } },
+      after: { observation: { ...observation, members: left, ...(successor && { leader: successor }) } },
       kind: "scale",
       mends: true,
     };

@@ -12,14 +12,14 @@ import {
   migrationNotes,
   planRemoval,
 } from "./migration";
+import { oldStatefulSetNotes } from "./notes";
 import { withoutOldMembers } from "./old-members";
 import { OldMembersChange } from "./old-members-change";
-import { oldSetRemarks } from "./remarks";
 import { createStopped } from "./workload";
 
-export { giveUpMigration, isMigrating, leaveMigration } from "./give-up";
+export { abortMigration, isMigrating, leaveMigration } from "./abort";
 export { planMigration } from "./migration";
-export { oldSetRemarks } from "./remarks";
+export { oldStatefulSetNotes } from "./notes";
 export { hasVoted, ordinalInAnyDomain, withLiveMigration } from "./resumption";
 export { createStopped } from "./workload";
 
@@ -96,7 +96,10 @@ export const checkOldMembers: Check = kubeCheck(async (planning) => {
 export const mentionOldMembers: Check = kubeCheck(async (planning) => {
   const { cluster } = planning;
   const hasEnded = isMigrated((await planning.live()).observation.workload!, cluster.spec);
-  return { ...(hasEnded ? { notes: leftForGoodNotes(cluster.spec) } : await oldSetRemarks(cluster)), place: "last" };
+  return {
+    ...(hasEnded ? { notes: leftForGoodNotes(cluster.spec) } : await oldStatefulSetNotes(cluster)),
+    place: "last",
+  };
 });
-export { oldMembersCause } from "./remarks";
+export { oldMembersCause } from "./notes";
 export { resumeMigration } from "./workload";

@@ -14,7 +14,7 @@ import type { PlanStep } from "../../plan";
 import type { ConditionType, LivePod, LiveWorkload } from "../../ports";
 import { nextOldMemberStep, type OldMemberStep, type OldMembersState, oldMembers, podsFor } from "./old-members";
 
-interface Look extends Members {
+interface Observed extends Members {
   /** The other StatefulSet; absent if somebody has deleted it. */
   old: LiveWorkload | undefined;
   oldPods: LivePod[];
@@ -22,7 +22,7 @@ interface Look extends Members {
 }
 
 /** Removes the members of the StatefulSet of `migrate` from the cluster, one at a time. Its volumes stay. */
-export class OldMembersChange implements StepwiseChange<Look, OldMemberStep> {
+export class OldMembersChange implements StepwiseChange<Observed, OldMemberStep> {
   constructor(
     private readonly cluster: KubeCluster,
     private readonly spec: EtcdSpec,
@@ -37,7 +37,7 @@ export class OldMembersChange implements StepwiseChange<Look, OldMemberStep> {
     await recordMigration(this.cluster.ports.kube, workload, this.spec);
   }
 
-  async look(): Promise<Look> {
+  async look(): Promise<Observed> {
     const found = await readMembers(this.cluster, this.journal);
     const old = await oldWorkload(this.cluster.ports.kube, this.spec);
     const oldPods = await this.cluster.oldPods();
@@ -50,7 +50,7 @@ export class OldMembersChange implements StepwiseChange<Look, OldMemberStep> {
     };
   }
 
-  next({ state }: Look): OldMemberStep | undefined {
+  next({ state }: Observed): OldMemberStep | undefined {
     return nextOldMemberStep(state, this.spec);
   }
 
@@ -62,7 +62,7 @@ export class OldMembersChange implements StepwiseChange<Look, OldMemberStep> {
     return kind === "remove" ? "UpdateDatabase" : "RestartEtcdPods";
   }
 
-  shows({ state, oldPods }: Look, step: OldMemberStep): boolean | string {
+  shows({ state, oldPods }: Observed, step: OldMemberStep): boolean | string {
     if (step.kind === "move-leader") return state.leader !== step.member;
     if (state.members.some(({ name }) => name === step.member)) return false;
     const needed = podsFor(state.members);
@@ -70,17 +70,17 @@ export class OldMembersChange implements StepwiseChange<Look, OldMemberStep> {
     return oldPods.some(({ ordinal }) => ordinal >= needed) ? "its pod is still there" : true;
   }
 
-  async act(look: Look, step: OldMemberStep): Promise<string | undefined> {
+  async act(look: Observed, step: OldMemberStep): Promise<string | undefined> {
     if (step.kind === "move-leader") return moveLeader(new HealthCheck(this.cluster), step, this.journal);
     return this.remove(look, step.member);
   }
 
-  private async remove({ state, pods, old, oldPods }: Look, name: string): Promise<string | undefined> {
+  private async remove({ state, pods, old, oldPods }: Observed, name: string): Promise<string | undefined> {
     const member = state.members.find((each) => each.name === name);
     if (member) {
       const leaving = { id: member.id, name, isLearner: false, pod: oldPods.find((pod) => pod.name === name) };
-      const obstacle = await removeMember(new HealthCheck(this.cluster), leaving, pods);
-      if (obstacle) return obstacle;
+      const problem = await removeMember(new HealthCheck(this.cluster), leaving, pods);
+      if (problem) return problem;
     }
     const needed = podsFor(state.members.filter((each) => each !== member));
     if (!old || state.pods <= needed) return undefined;

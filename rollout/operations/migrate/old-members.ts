@@ -1,6 +1,6 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import { type KubeObservation, ordinalOf } from "../../cluster";
-import { heirAmong } from "../../members";
+import { pickSuccessor } from "../../members";
 import type { PlanStep } from "../../plan";
 import type { LivePod, Member } from "../../ports";
 import { allSteps } from "../../restarts";
@@ -25,7 +25,7 @@ export interface OldMembersState {
 }
 
 export type OldMemberStep =
-  | { kind: "move-leader"; member: string; heir: string }
+  | { kind: "move-leader"; member: string; successor: string }
   /** Removes a member from the cluster, and deletes its pod. */
   | { kind: "remove"; member: string };
 
@@ -53,17 +53,17 @@ export function nextOldMemberStep(state: OldMembersState, spec: EtcdSpec): OldMe
   if (!next) return undefined;
   const { name: member } = next;
   return leader === member
-    ? { kind: "move-leader", member, heir: heirOf(spec, state.candidates) }
+    ? { kind: "move-leader", member, successor: successorOf(spec, state.candidates) }
     : { kind: "remove", member };
 }
 
 /** Of pods that do not exist yet, the first will be the oldest. */
-function heirOf(spec: EtcdSpec, pods: LivePod[] = []): string {
-  return heirAmong(pods.filter(({ ordinal }) => ordinal < spec.replicas))?.name ?? memberName(spec, 0);
+function successorOf(spec: EtcdSpec, pods: LivePod[] = []): string {
+  return pickSuccessor(pods.filter(({ ordinal }) => ordinal < spec.replicas))?.name ?? memberName(spec, 0);
 }
 
 function afterStep(state: OldMembersState, step: OldMemberStep): OldMembersState {
-  if (step.kind === "move-leader") return { ...state, leader: step.heir };
+  if (step.kind === "move-leader") return { ...state, leader: step.successor };
   const gone = state.members.find(({ name }) => name === step.member);
   const hasPod = !gone || gone.ordinal >= 0;
   return {
@@ -84,5 +84,5 @@ export function withoutOldMembers(observation: KubeObservation, spec: EtcdSpec):
   const { members = [], leader } = observation;
   const own = members.filter((member) => ordinalOf(spec, member) !== undefined);
   const isOwn = own.some(({ name }) => name === leader);
-  return { ...observation, members: own, leader: isOwn ? leader! : heirOf(spec, observation.pods) };
+  return { ...observation, members: own, leader: isOwn ? leader! : successorOf(spec, observation.pods) };
 }

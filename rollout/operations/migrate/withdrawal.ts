@@ -9,16 +9,16 @@ import {
   type StepwiseChange,
 } from "../../cluster";
 import { markLeft } from "../../data";
-import { HealthCheck, heirAmong, moveLeader, NO_SPACE, removeMember, type Verdict } from "../../members";
+import { type ClusterHealth, HealthCheck, moveLeader, NO_SPACE, pickSuccessor, removeMember } from "../../members";
 import type { PlanStep } from "../../plan";
 import type { Member, MemberStatus } from "../../ports";
 import { type ConditionType, type LivePod, tolerate } from "../../ports";
 import { hasVoted, ordinalInAnyDomain } from "./resumption";
 
 /** Longer than an election, or the restart of a member. */
-const PATIENCE_MS = 30_000;
+const HEALTH_TIMEOUT_MS = 30_000;
 
-interface Look {
+interface Observed {
   /** The new pods, then the old ones. */
   pods: LivePod[];
   members: Participant[];
@@ -28,32 +28,32 @@ interface Look {
  * Gives a migration up: the new members leave, one at a time. The gate does not apply, because new members that are down, or
  * have reached their quota, are reasons to give up. Only the old ones must be healthy.
  */
-export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
+export class Withdrawal implements StepwiseChange<Observed, WithdrawalStep> {
   constructor(
     private readonly cluster: KubeCluster,
     private readonly journal: Journal,
   ) {}
 
   async run(): Promise<void> {
-    const first = await this.demandSafe();
+    const first = await this.assertSafe();
     if (first && this.next(first)) {
       await carryOutSteps(this.cluster, this.journal, this);
-      this.cluster.ports.report.warn?.(farewell(this.cluster.spec, oldVoters(first.members)));
+      this.cluster.ports.report.warn?.(abortMessage(this.cluster.spec, oldVoters(first.members)));
     }
     for (let ordinal = 0; ordinal < MOST_MEMBERS; ordinal++)
       await this.cluster.retry("the volumes to be marked", () => markLeft(this.cluster, ordinal));
   }
 
   /** Undefined if nobody answers, and no new member has ever had a vote. */
-  private async demandSafe(): Promise<Look | undefined> {
+  private async assertSafe(): Promise<Observed | undefined> {
     const { cluster } = this;
-    const check = async (): Promise<{ done: Look } | string> => {
+    const check = async (): Promise<{ done: Observed } | string> => {
       const look = await this.look();
       return (await this.danger(look)) ?? { done: look };
     };
     try {
       return await cluster.wait("ETCD_MIGRATION_BLOCKED", "the old members to be healthy", check, {
-        deadlineMs: PATIENCE_MS,
+        deadlineMs: HEALTH_TIMEOUT_MS,
       });
     } catch (error) {
       const { message } = overdue(error);
@@ -66,7 +66,7 @@ export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
     }
   }
 
-  async look(): Promise<Look> {
+  async look(): Promise<Observed> {
     const { cluster } = this;
     // The probes of some charts fail while an alarm is raised, although the member answers.
     const old = (await cluster.oldPods()).map((pod) => ({ ...pod, ready: true }));
@@ -82,7 +82,7 @@ export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
   }
 
   /** Why the old members could not do without the new ones now. */
-  private async danger({ members, pods }: Look): Promise<string | undefined> {
+  private async danger({ members, pods }: Observed): Promise<string | undefined> {
     if (members.every(({ ordinal, isLearner }) => ordinal === undefined || isLearner)) return undefined;
     const old = oldVoters(members);
     if (old.length === 0) throw onlyCopy(this.cluster.spec);
@@ -101,35 +101,38 @@ export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
     return undefined;
   }
 
-  next(look: Look): WithdrawalStep | undefined {
+  next(look: Observed): WithdrawalStep | undefined {
     return nextWithdrawalStep(look);
   }
 
   planStep(step: WithdrawalStep): PlanStep {
     const named = { during: "give-up-migration", member: step.member.name } as const;
-    return step.kind === "remove" ? { ...named, kind: step.kind } : { ...named, kind: step.kind, heir: step.heir.name };
+    return step.kind === "remove"
+      ? { ...named, kind: step.kind }
+      : { ...named, kind: step.kind, successor: step.successor.name };
   }
 
   conditionOf(): ConditionType {
     return "UpdateDatabase";
   }
 
-  shows({ members }: Look, { kind, member }: WithdrawalStep): boolean {
+  shows({ members }: Observed, { kind, member }: WithdrawalStep): boolean {
     return kind === "remove" ? members.every(({ id }) => id !== member.id) : leaderOf(oldVoters(members)) !== undefined;
   }
 
-  async act(look: Look, step: WithdrawalStep): Promise<string | undefined> {
+  async act(look: Observed, step: WithdrawalStep): Promise<string | undefined> {
     const { cluster } = this;
     const health = new HealthCheck(cluster, () => this.verdict(look));
     const { name, ordinal, isLearner } = step.member;
-    if (step.kind === "move-leader") return moveLeader(health, { member: name, heir: step.heir.name }, this.journal);
+    if (step.kind === "move-leader")
+      return moveLeader(health, { member: name, successor: step.successor.name }, this.journal);
     // Its volume has no mark yet. If this run ends here, no update may start a new member on that data.
     if (isLearner) await markLeft(cluster, ordinal!);
     const old = look.pods.filter((pod) => oldVoters(look.members).some((voter) => voter.name === pod.name));
     return removeMember(health, { ...step.member, pod: look.pods.find((pod) => pod.name === name) }, old);
   }
 
-  private async verdict(look: Look): Promise<Verdict> {
+  private async verdict(look: Observed): Promise<ClusterHealth> {
     const { members, pods } = look;
     const danger = await this.danger(look);
     const leader = leaderOf(members);
@@ -146,7 +149,7 @@ export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
   }
 }
 
-function farewell({ migrate }: EtcdSpec, old: Participant[]): string {
+function abortMessage({ migrate }: EtcdSpec, old: Participant[]): string {
   const names = old.map(({ name }) => name).sort();
   const isFull = old.some(({ status }) => status?.alarms.some(({ name }) => name === NO_SPACE));
   const alarm = isFull ? `. The alarm ${NO_SPACE} is still raised (etcdctl alarm disarm)` : "";
@@ -176,7 +179,7 @@ interface Participant extends Member {
 }
 
 type WithdrawalStep =
-  | { kind: "move-leader"; member: Participant; heir: Participant }
+  | { kind: "move-leader"; member: Participant; successor: Participant }
   | { kind: "remove"; member: Participant };
 
 function oldVoters(members: Participant[]): Participant[] {
@@ -188,12 +191,12 @@ export function leaderOf(members: Participant[]): Participant | undefined {
 }
 
 /** Members that add nothing to the quorum leave first, and then the others from the last one down. */
-function nextWithdrawalStep({ members, pods }: Look): WithdrawalStep | undefined {
+function nextWithdrawalStep({ members, pods }: Observed): WithdrawalStep | undefined {
   const own = members.filter(({ ordinal }) => ordinal !== undefined).sort((a, b) => b.ordinal! - a.ordinal!);
   const old = oldVoters(members);
-  const oldest = heirAmong(pods.filter((pod) => old.some(({ name }) => name === pod.name)));
-  const [leader, heir] = [leaderOf(own), old.find(({ name }) => name === oldest?.name) ?? old[0]];
-  if (leader && heir) return { kind: "move-leader", member: leader, heir };
+  const oldest = pickSuccessor(pods.filter((pod) => old.some(({ name }) => name === pod.name)));
+  const [leader, successor] = [leaderOf(own), old.find(({ name }) => name === oldest?.name) ?? old[0]];
+  if (leader && successor) return { kind: "move-leader", member: leader, successor };
   const member = own.find(({ isLearner }) => isLearner) ?? own.find(({ status }) => !status) ?? own[0];
   return member && { kind: "remove", member };
 }

@@ -2,13 +2,13 @@ import { hasPeerService, withoutPeerService, withPeerService } from "../../../co
 import { type Cluster, FatalError } from "../../cluster";
 import {
   CACHED_MS,
+  type ClusterHealth,
   type Dial,
   failedDials,
   HealthCheck,
   notForwarding,
   type Registration,
   register,
-  type Verdict,
   type Voter,
   waitOut,
 } from "../../members";
@@ -45,7 +45,7 @@ class Trial {
 
   constructor(
     private readonly cluster: Cluster,
-    private readonly verdict: Verdict,
+    private readonly verdict: ClusterHealth,
   ) {
     this.voters = verdict.voters ?? [];
   }

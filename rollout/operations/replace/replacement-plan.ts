@@ -18,7 +18,7 @@ import { createdAfter, memberAt } from "../../members";
 import type { PlanStep, ReplacementStep } from "../../plan";
 import type { LivePod } from "../../ports";
 import { type Case, changeLedger, withCalledOff } from "../../requests";
-import { readState, seatOf, withReplaced } from "./replacement";
+import { readState, slotOf, withReplaced } from "./replacement";
 import { membershipProblem, silentProblem, unhealthyProblem, volumeProblem } from "./replacement-problems";
 import { probeFor } from "./replacement-proof";
 import { proofStep, replacementPlanStep, replacementSteps } from "./replacement-steps";
@@ -71,8 +71,8 @@ function dropped({ workload, members }: Observation): Replacement[] {
 export async function replacementOf(observation: Observation, spec: EtcdSpec, token: string): Promise<Replacement> {
   const { cluster, members = [] } = observation;
   const formerId = memberAt(cluster, namedOrdinal(cluster.spec, { token }), members)?.id;
-  const seat = seatOf(cluster.withSpec({ ...cluster.spec, storage: spec.storage }), { token });
-  return { token, formerId, ...(await seat.describe(observation)) };
+  const slot = slotOf(cluster.withSpec({ ...cluster.spec, storage: spec.storage }), { token });
+  return { token, formerId, ...(await slot.describe(observation)) };
 }
 
 /**
@@ -114,15 +114,15 @@ export function replacementCase(observation: Observation, spec: EtcdSpec, token:
   return {
     isBegun: replacing?.token === token && replacing.reason === undefined && replacing.proof !== "dropped",
     isCalledFor: observation.blamed !== undefined || hasLostData(pods.find(({ name }) => name === withoutToken(token))),
-    async obstacle() {
+    async problem() {
       const replacement = await replacementOf(observation, spec, token);
       if (!members) return silentProblem(observation, replacement);
-      return obstacleTo(observation, replacement);
+      return problemWith(observation, replacement);
     },
   };
 }
 
-async function obstacleTo(observation: Observation, replacement: Replacement): Promise<CodedProblem | undefined> {
+async function problemWith(observation: Observation, replacement: Replacement): Promise<CodedProblem | undefined> {
   return (
     membershipProblem(observation, replacement) ??
     (await unhealthyProblem(observation, replacement)) ??
@@ -167,7 +167,7 @@ async function planReplacement(observation: Observation, replacement: Replacemen
   if (!members) throw new Refusal([silentProblem(observation, replacement)]);
   const steps = replacementSteps(await readState(cluster, replacement, { pods, members, leader, blamed }));
   if (steps.length === 0) return { steps: proof, notes: [], after: observation };
-  const found = await obstacleTo(observation, replacement);
+  const found = await problemWith(observation, replacement);
   if (found) throw new Refusal([found]);
   return {
     steps: [...proof, ...steps.map((step) => replacementPlanStep(step, cluster.spec, replacement))],

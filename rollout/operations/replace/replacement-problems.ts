@@ -17,7 +17,7 @@ import {
   type Replacement,
   readReplacement,
 } from "../../cluster";
-import { foreignClaims, isForeign, may, readClaim, roomProblem } from "../../data";
+import { foreignClaims, isForeign, may, readClaim, volumeSizeProblem } from "../../data";
 import { learnerProblem } from "../resize";
 import { healthWithout, isBlamed, withReplaced } from "./replacement";
 import { mayProbe } from "./volume-probe";
@@ -158,7 +158,7 @@ export async function volumeProblem(
       "Grant this permission as in stacks/rbac.yaml of pulumi-etcd",
     );
   }
-  const taken = proof && !readReplacement(workload!).replacing?.proof && (await probeNamesake(observation));
+  const taken = proof && !readReplacement(workload!).replacing?.proof && (await probeNameConflict(observation));
   if (taken)
     return problem(
       "ETCD_NAME_IN_USE",
@@ -167,11 +167,11 @@ export async function volumeProblem(
       `the check of the new volume needs the name of ${taken}`,
       "Delete that, if you do not need it",
     );
-  return roomProblem(observation, (storage ?? cluster.spec.storage).size);
+  return volumeSizeProblem(observation, (storage ?? cluster.spec.storage).size);
 }
 
 /** An object of somebody else, which the update would delete as its own probe. */
-async function probeNamesake({ cluster }: KubeObservation): Promise<string | undefined> {
+async function probeNameConflict({ cluster }: KubeObservation): Promise<string | undefined> {
   if (!(await mayProbe(cluster))) return undefined;
   const name = volumeProbeName(cluster.spec);
   const found = [await cluster.get("v1", "PersistentVolumeClaim", name), await cluster.get("batch/v1", "Job", name)];

@@ -18,7 +18,7 @@ export interface ReplacementState {
   /** The new volume, if the update makes it. */
   storage?: EtcdSpec["storage"] | undefined;
   /** The member that takes over the leadership; absent if the former member does not lead. */
-  heir?: string | undefined;
+  successor?: string | undefined;
 }
 
 /**
@@ -29,11 +29,11 @@ export interface ReplacementState {
  * A volume that the update makes comes after the learner: the pod follows it at once, and would exit if it could not join.
  */
 export function nextReplacementStep(state: ReplacementState): ReplacementStep | undefined {
-  const { member, entry, volume, storage, heir } = state;
+  const { member, entry, volume, storage, successor } = state;
   if (state.isBlamed) return { kind: "disarm", member };
   if (entry === "voter") return undefined;
   if (entry === "former")
-    return heir === undefined ? { kind: "remove", member } : { kind: "move-leader", member, heir };
+    return successor === undefined ? { kind: "remove", member } : { kind: "move-leader", member, successor };
   if (volume === "old") return { kind: "delete-volume", member };
   if (entry === undefined) return { kind: "add", member };
   if (volume === "missing") return { kind: "create-volume", member, storage: storage! };
@@ -46,7 +46,7 @@ function afterStep(state: ReplacementState, { kind }: ReplacementStep): Replacem
     case "disarm":
       return { ...state, isBlamed: false };
     case "move-leader":
-      return { ...state, heir: undefined };
+      return { ...state, successor: undefined };
     case "remove":
       return { ...state, entry: undefined };
     case "delete-volume":

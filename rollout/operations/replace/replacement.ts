@@ -15,10 +15,10 @@ import {
 import {
   addLearner,
   HealthCheck,
-  heirAmong,
   type Members,
   memberAt,
   moveLeader,
+  pickSuccessor,
   promote,
   readHealth,
   readMembers,
@@ -27,11 +27,11 @@ import {
 import type { PlanStep, ReplacementStep } from "../../plan";
 import type { ConditionType, Member } from "../../ports";
 import { changeLedger, withEarlier } from "../../requests";
-import { HostSeat } from "./host-seat";
-import { PodSeat } from "./pod-seat";
+import { HostSlot } from "./host-slot";
+import { PodSlot } from "./pod-slot";
 import { recordReplacement } from "./replacement-proof";
 import { nextReplacementStep, proofStep, type ReplacementState, replacementPlanStep } from "./replacement-steps";
-import type { Seat } from "./seat";
+import type { MemberSlot } from "./slot";
 
 /** Whether the alarm CORRUPT names the former member, and no other. */
 export function isBlamed({ formerId }: Replacement, { blamed }: Pick<Observation, "blamed">): boolean {
@@ -52,13 +52,13 @@ export async function readState(
   const member = withoutToken(replacement.token);
   const ordinal = namedOrdinal(cluster.spec, replacement);
   const found = memberAt(cluster, ordinal, members);
-  const seat = seatOf(cluster, replacement);
-  const isFormer = found !== undefined && (found.id === replacement.formerId || (await seat.isStale(found)));
+  const slot = slotOf(cluster, replacement);
+  const isFormer = found !== undefined && (found.id === replacement.formerId || (await slot.isStale(found)));
   const started = found?.clientUrls.length ? "joined" : "added";
   const entry = found && (isFormer ? "former" : found.isLearner ? started : "voter");
-  const volume = await seat.volume(entry);
+  const volume = await slot.volume(entry);
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
-  const heir = heirAmong(
+  const successor = pickSuccessor(
     pods.filter(({ name, terminating }) => name !== member && !terminating && voters.includes(name)),
   );
   return {
@@ -67,11 +67,11 @@ export async function readState(
     isBlamed: isBlamed(replacement, { blamed }),
     volume,
     storage: entry === "joined" ? undefined : replacement.storage,
-    ...(isFormer && leader === member && (await seat.formerPod(pods)) && { heir: heir?.name }),
+    ...(isFormer && leader === member && (await slot.formerPod(pods)) && { successor: successor?.name }),
   };
 }
 
-interface Look extends Members {
+interface Observed extends Members {
   state: ReplacementState;
 }
 
@@ -80,13 +80,13 @@ interface Look extends Members {
  * must be healthy before each step that changes the membership. An interrupted replacement is continued from what the
  * cluster shows.
  */
-export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> {
+export class MemberReplacement implements StepwiseChange<Observed, ReplacementStep> {
   private readonly cluster: Cluster;
   private readonly ordinal: number;
   private readonly name: string;
   /** Whether the volumes were marked before the promotion. */
   private marked = false;
-  private readonly seat: Seat;
+  private readonly slot: MemberSlot;
   /** A member that is admitted together with its volume may join before the next look. The record has its start all the same. */
   private isStarting = false;
 
@@ -98,7 +98,7 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
     this.ordinal = namedOrdinal(cluster.spec, replacement);
     this.cluster = withReplaced(cluster, replacement);
     this.name = withoutToken(replacement.token);
-    this.seat = seatOf(this.cluster, replacement);
+    this.slot = slotOf(this.cluster, replacement);
   }
 
   async run(): Promise<void> {
@@ -107,7 +107,7 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
     // The member list alone shows how far a new host has got.
     if (reason === "new") return carryOutSteps(cluster, journal, this);
     if (proof === "dropped") {
-      await this.seat.drop?.();
+      await this.slot.drop?.();
       journal.note(proofStep(replacement), "UpdateDatabase");
       return;
     }
@@ -115,18 +115,18 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
     const workload = await recordReplacement(cluster, { replacing: replacement });
     if (reason === undefined)
       await changeLedger(cluster, (ledger) => withEarlier(ledger, [{ kind: "replace", value }]));
-    if (proof === "due") await this.seat.prove?.(workload, journal);
+    if (proof === "due") await this.slot.prove?.(workload, journal);
     await carryOutSteps(cluster, journal, this);
     await recordReplacement(cluster, {});
   }
 
-  async look(): Promise<Look> {
+  async look(): Promise<Observed> {
     const found = await readMembers(this.cluster, this.journal);
     const { blamed } = found.corruption ?? {};
     return { ...found, state: await readState(this.cluster, this.replacement, { ...found, blamed }) };
   }
 
-  next({ state }: Look): ReplacementStep | undefined {
+  next({ state }: Observed): ReplacementStep | undefined {
     const step = nextReplacementStep(state);
     return step?.kind === "promote" && this.isStarting ? { ...step, kind: "start" } : step;
   }
@@ -139,15 +139,15 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
     return ["start", "delete-volume", "create-volume"].includes(kind) ? "RestartEtcdPods" : "UpdateDatabase";
   }
 
-  shows({ pods, state }: Look, { kind }: ReplacementStep): boolean | string {
-    const { entry, volume, heir } = state;
+  shows({ pods, state }: Observed, { kind }: ReplacementStep): boolean | string {
+    const { entry, volume, successor } = state;
     switch (kind) {
       case "disarm":
         if (state.isBlamed) return false;
         // The leadership goes only to a pod that is ready.
         return pods.every(({ name, ready }) => ready || name === this.name) || "the other members are not ready yet";
       case "move-leader":
-        return heir === undefined;
+        return successor === undefined;
       case "remove":
         return entry !== "former";
       case "delete-volume":
@@ -168,56 +168,56 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
     }
   }
 
-  async act(look: Look, step: ReplacementStep): Promise<string | undefined> {
+  async act(look: Observed, step: ReplacementStep): Promise<string | undefined> {
     switch (step.kind) {
       case "disarm":
         await this.cluster.ports.etcd.disarm(look.corruption!.address, CORRUPT, CALL_DEADLINE_MS);
         return "it was disarmed a moment ago";
       case "move-leader":
-        return moveLeader(this.health(look), step, this.journal, await this.seat.formerPod(look.pods));
+        return moveLeader(this.health(look), step, this.journal, await this.slot.formerPod(look.pods));
       case "remove":
         return this.remove(look);
       case "delete-volume":
-        return this.seat.deleteVolume(look);
+        return this.slot.deleteVolume(look);
       case "create-volume":
-        return this.seat.createVolume!(look, () => {
+        return this.slot.createVolume!(look, () => {
           this.isStarting = true;
         });
       case "add":
         return addLearner(this.health(look), this.ordinal, look);
       case "start":
-        return this.seat.letJoin(look);
+        return this.slot.letJoin(look);
       case "promote":
         return this.promote(look);
     }
   }
 
-  private async remove(look: Look): Promise<string | undefined> {
+  private async remove(look: Observed): Promise<string | undefined> {
     const health = this.health(look);
     const shut = await health.problem();
     if (shut) return shut;
     // The former member may have been joining, with settings that would admit its pod too early.
-    await this.seat.close();
-    const { name, seat } = this;
+    await this.slot.close();
+    const { name, slot } = this;
     const member = {
       ...memberAt(this.cluster, this.ordinal, look.members)!,
       name,
-      pod: await seat.formerPod(look.pods),
+      pod: await slot.formerPod(look.pods),
     };
-    return removeMember(health, { ...member, isBehindService: seat.isBehindService }, look.pods);
+    return removeMember(health, { ...member, isBehindService: slot.isBehindService }, look.pods);
   }
 
-  private async promote(look: Look): Promise<string | undefined> {
+  private async promote(look: Observed): Promise<string | undefined> {
     // From now on, the new member needs its data like any other.
     if (!this.marked) {
-      await this.seat.close();
-      await this.seat.settle?.();
+      await this.slot.close();
+      await this.slot.settle?.();
       this.marked = true;
     }
     return promote(this.health(look), this.ordinal, look);
   }
 
-  private health({ members }: Look): HealthCheck {
+  private health({ members }: Observed): HealthCheck {
     return healthWithout(this.cluster, this.name, members);
   }
 }
@@ -229,6 +229,6 @@ export function healthWithout(cluster: Cluster, replaced: string, members: Membe
   return new HealthCheck(cluster, () => readHealth(cluster, replaced, [], names));
 }
 
-export function seatOf(cluster: Cluster, replacement: Replacement): Seat {
-  return isOnHosts(cluster) ? new HostSeat(cluster, replacement) : new PodSeat(cluster as KubeCluster, replacement);
+export function slotOf(cluster: Cluster, replacement: Replacement): MemberSlot {
+  return isOnHosts(cluster) ? new HostSlot(cluster, replacement) : new PodSlot(cluster as KubeCluster, replacement);
 }

@@ -1,6 +1,6 @@
 import { withoutToken } from "../../../config";
 import { namedOrdinal } from "../../cluster";
-import { type Asking, type Case, type Obstacle, type RequestRule, unused } from "../../requests";
+import { type Asking, type Case, type RequestProblem, type RequestRule, unused } from "../../requests";
 import { restores } from "../restore";
 import { replacementCase } from "./replacement-plan";
 import { downMembers } from "./replacement-problems";
@@ -23,8 +23,8 @@ function caseOf(asking: Asking): Case {
   const meant = meantMember(asking);
   return {
     ...found,
-    async obstacle() {
-      const problem = await found.obstacle();
+    async problem() {
+      const problem = await found.problem();
       const isAboutHealth = problem?.code === "ETCD_QUORUM_AT_RISK" || problem?.code === "ETCD_DATA_CORRUPT";
       return meant !== undefined && isAboutHealth ? wrongMember(asking, meant, problem.rule) : problem;
     },
@@ -32,8 +32,8 @@ function caseOf(asking: Asking): Case {
 }
 
 function declined(rule: string): Case {
-  const obstacle = async () => ({ rule, fix: "See afterwards whether the member still needs it" });
-  return { isBegun: false, isCalledFor: false, obstacle };
+  const problem = async () => ({ rule, fix: "See afterwards whether the member still needs it" });
+  return { isBegun: false, isCalledFor: false, problem };
 }
 
 /** Advice must not repeat a name that is known to be the wrong one. */
@@ -46,7 +46,7 @@ function meantMember({ request, observation }: Asking): string | undefined {
   return !down.includes(named) && (down.length === 1 || members) ? down[0] : undefined;
 }
 
-function wrongMember({ request, observation, review }: Asking, meant: string, rule: string): Obstacle {
+function wrongMember({ request, observation, review }: Asking, meant: string, rule: string): RequestProblem {
   const named = withoutToken(request.value);
   const { value } = unused({ kind: "replace", value: meant }, review.ledger.entries);
   if (!observation.blamed)

@@ -38,18 +38,18 @@ export class VolumeProbe {
     const { className, isStatic } = await cluster.retry("the StorageClass", () =>
       readSupply(cluster, workload, storage),
     );
-    if (isStatic) await this.demandSpare(ordinal, className);
+    if (isStatic) await this.assertSpare(ordinal, className);
     if (!(await cluster.retry("the user's permissions", () => mayProbe(cluster)))) return;
     if (!isStatic) await this.createClaim();
     await this.runPod(!isStatic, false).catch((error: Error) => {
-      if (!(error instanceof HeldUp) || error.objection.rule !== "minimum") throw error;
+      if (!(error instanceof HeldUp) || error.rejection.rule !== "minimum") throw error;
       return this.runPod(!isStatic, true);
     });
-    if (isStatic === undefined) await this.demandProvisioned();
+    if (isStatic === undefined) await this.assertProvisioned();
   }
 
   /** A claim would leave the spare volume released, and none for the member. */
-  private async demandSpare(ordinal: number, className: string): Promise<void> {
+  private async assertSpare(ordinal: number, className: string): Promise<void> {
     const { cluster } = this;
     const { size } = this.storage;
     const isMissing = await cluster.retry(
@@ -65,7 +65,7 @@ export class VolumeProbe {
       );
   }
 
-  private async demandProvisioned(): Promise<void> {
+  private async assertProvisioned(): Promise<void> {
     const claim = await this.cluster.retry(`${CLAIM} ${this.name}`, () => this.cluster.get("v1", CLAIM, this.name));
     if (!claim || !hasStaticVolume(claim)) return;
     throw new FatalError(

@@ -39,7 +39,7 @@ const CONDITIONS: Record<SizeStep["kind"], ConditionType> = {
 };
 
 /** The members at one moment. */
-interface Look extends Members {
+interface Observed extends Members {
   state: SizeState;
 }
 
@@ -47,7 +47,7 @@ interface Look extends Members {
  * Changes the number of members, one at a time. An interrupted change is continued, or reverted, from what the cluster
  * shows.
  */
-export class SizeChange implements StepwiseChange<Look, SizeStep> {
+export class SizeChange implements StepwiseChange<Observed, SizeStep> {
   /** The new member whose volume was marked before its promotion. */
   private marked: number | undefined;
 
@@ -66,14 +66,14 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     await this.health(this.target).untilHealthy();
   }
 
-  async look(): Promise<Look> {
+  async look(): Promise<Observed> {
     const { ports, spec } = this.cluster;
     const found = await readMembers(this.cluster, this.journal);
     const size = await readSize(ports, spec, found.workload, found.members);
     return { ...found, state: { ...size, leader: found.leader, candidates: found.pods } };
   }
 
-  next({ state }: Look): SizeStep | undefined {
+  next({ state }: Observed): SizeStep | undefined {
     return nextSizeStep(state, { ...this.rendering.spec, replicas: this.target });
   }
 
@@ -85,7 +85,7 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     return CONDITIONS[kind];
   }
 
-  shows({ pods, members, state }: Look, step: SizeStep): boolean | string {
+  shows({ pods, members, state }: Observed, step: SizeStep): boolean | string {
     const ordinal = this.ordinal(step);
     const registered = memberAt(this.cluster, ordinal, members);
     switch (step.kind) {
@@ -109,7 +109,7 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     return ordinalOf(this.cluster.spec, { name: member, peerUrls: [] })!;
   }
 
-  async act(look: Look, step: SizeStep): Promise<string | undefined> {
+  async act(look: Observed, step: SizeStep): Promise<string | undefined> {
     switch (step.kind) {
       case "add":
         return this.add(this.ordinal(step), look);
@@ -126,7 +126,7 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     }
   }
 
-  private async add(ordinal: number, look: Look): Promise<string | undefined> {
+  private async add(ordinal: number, look: Observed): Promise<string | undefined> {
     const health = this.health(look.state.members);
     const shut = await health.problem();
     if (shut) return shut;
@@ -137,7 +137,7 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     return addLearner(health, ordinal, look);
   }
 
-  private async start(ordinal: number, look: Look): Promise<string> {
+  private async start(ordinal: number, look: Observed): Promise<string> {
     if (look.state.pods > ordinal) return letJoin(this.cluster, ordinal, look);
     if (!look.state.joining?.started) await admitMember(this.cluster, ordinal, look.members);
     if (this.storage) await makeVolume(this.cluster, ordinal, look.workload, this.storage);
@@ -146,13 +146,13 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     return "its pod was created a moment ago";
   }
 
-  private async promote(ordinal: number, look: Look): Promise<string | undefined> {
+  private async promote(ordinal: number, look: Observed): Promise<string | undefined> {
     const { members } = look.state;
     // It has begun to join in an earlier update, and rolling restarts leave it out. It may have failed for its settings.
     const pod = look.pods.find((each) => each.ordinal === ordinal);
     if (pod && pod.annotations[TEMPLATE_HASH] !== look.workload.templateAnnotations[TEMPLATE_HASH]) {
-      const obstacle = !pod.terminating && (await tryStop(this.cluster, { reason: "learner", pod }));
-      return obstacle || "it restarts with the present settings";
+      const problem = !pod.terminating && (await tryStop(this.cluster, { reason: "learner", pod }));
+      return problem || "it restarts with the present settings";
     }
     // From now on, the new member needs its data like any other.
     if (this.marked !== ordinal) {
@@ -163,7 +163,7 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     return promote(this.health(members), ordinal, look);
   }
 
-  private async remove(ordinal: number, look: Look): Promise<string | undefined> {
+  private async remove(ordinal: number, look: Observed): Promise<string | undefined> {
     const { members, joining } = look.state;
     if (joining) {
       await closeBootstrap(this.cluster.ofSize(members));
@@ -179,16 +179,16 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     return removeMember(health, member, look.pods);
   }
 
-  private async stop(ordinal: number, { workload, state }: Look): Promise<string> {
+  private async stop(ordinal: number, { workload, state }: Observed): Promise<string> {
     await markVolumes(this.cluster.ofSize(state.members));
     await markLeft(this.cluster, ordinal);
-    const obstacle = await tryStop(this.cluster, {
+    const problem = await tryStop(this.cluster, {
       reason: "removed",
       scaled: this.sized(ordinal, workload),
       replicas: ordinal,
     });
     await awaitTemplate(this.cluster);
-    return obstacle ?? "its pod is still there";
+    return problem ?? "its pod is still there";
   }
 
   /** The workload with so many pods. The last manifest is the one that Pulumi applies as well. */

@@ -1,6 +1,6 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import type { Size } from "../../cluster";
-import { heirAmong } from "../../members";
+import { pickSuccessor } from "../../members";
 import type { PlanStep, SizeStep } from "../../plan";
 import type { LivePod } from "../../ports";
 
@@ -34,8 +34,8 @@ export function nextSizeStep(state: SizeState, spec: EtcdSpec): SizeStep | undef
   if (target === members) return undefined;
   const member = name(members - 1);
   // A member that stays takes over.
-  const heir = heirAmong((state.candidates ?? []).filter(({ ordinal }) => ordinal < target))?.name ?? name(0);
-  return state.leader === member ? { kind: "move-leader", member, heir } : { kind: "remove", member };
+  const successor = pickSuccessor((state.candidates ?? []).filter(({ ordinal }) => ordinal < target))?.name ?? name(0);
+  return state.leader === member ? { kind: "move-leader", member, successor } : { kind: "remove", member };
 }
 
 /** The state after a step. */
@@ -50,7 +50,7 @@ export function afterStep(state: SizeState, step: SizeStep): SizeState {
     case "promote":
       return { ...others, members: members + 1 };
     case "move-leader":
-      return { ...state, leader: step.heir };
+      return { ...state, leader: step.successor };
     case "remove":
       return joining ? others : { ...state, members: members - 1 };
     case "stop":

@@ -28,9 +28,9 @@ export function planSize(
 /** The cluster afterwards, as far as further steps depend on it. */
 export function afterResize(observation: KubeObservation, { steps }: SizePlan, spec: EtcdSpec): KubeObservation {
   const { members = [], cluster } = observation;
-  const heir = steps.findLast((step) => step.kind === "move-leader")?.heir;
+  const successor = steps.findLast((step) => step.kind === "move-leader")?.successor;
   const after = members.filter((member) => (ordinalOf(spec, member) ?? 0) < spec.replicas);
-  const leader = heir !== undefined && { leader: heir };
+  const leader = successor !== undefined && { leader: successor };
   return withNewMembers({ ...observation, cluster: cluster.ofSize(spec.replicas), members: after, ...leader });
 }
 

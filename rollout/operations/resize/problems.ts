@@ -1,6 +1,6 @@
 import type { CodedProblem, EtcdSpec } from "../../../config";
 import { type KubeObservation, ordinalOf } from "../../cluster";
-import { nextStorage, roomProblem, usedVolumes } from "../../data";
+import { nextStorage, usedVolumes, volumeSizeProblem } from "../../data";
 import type { SizeStep } from "../../plan";
 import type { Member } from "../../ports";
 
@@ -25,7 +25,7 @@ export async function sizeProblems(
   });
   const tooMany = learnerProblem(spec, learners);
   if (tooMany) return [{ code: "ETCD_MEMBERSHIP_BLOCKED", path: "etcd:replicas", value: spec.replicas, ...tooMany }];
-  const tooSmall = workload && (await roomProblem(observation, nextStorage(workload, spec).size));
+  const tooSmall = workload && (await volumeSizeProblem(observation, nextStorage(workload, spec).size));
   if (tooSmall) return [tooSmall];
   const first = size.members + (size.joining ? 1 : 0);
   return usedVolumes(cluster.withSpec(spec), first, size.pods);

@@ -1,7 +1,7 @@
 import { describeProblem, problem, quantityValue, quotaOf } from "../../../config";
 import { bytes, CALL_DEADLINE_MS, type Cluster, FatalError, FULL, timeFor, untilAnswered } from "../../cluster";
 import type { MemberStorage } from "../../ports";
-import type { Trial } from "./site";
+import type { Trial } from "./target";
 
 /**
  * Makes the data of a trial fit for the members of the spec: small enough, and without the alarms of its time. Returns

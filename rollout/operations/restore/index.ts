@@ -5,7 +5,7 @@ import { DESTRUCTIVE, dueSource, readLedger } from "../../requests";
 import { DataRestore } from "./restore";
 import { planRestore } from "./restore-plan";
 import { readRestoreState } from "./restore-state";
-import { siteOf } from "./site-of";
+import { siteOf } from "./target-of";
 
 export { deleteClaims as deleteRestoreClaims } from "./on-kubernetes";
 export { restores } from "./request";

@@ -23,12 +23,12 @@ import { awaitDeletion, claimName, claimNames } from "../../data";
 import { stopMember } from "../../members";
 import { expected, type HostsPorts, type HostTrial, tolerate } from "../../ports";
 import { dataRequest, requestProblem } from "../../requests";
-import { demandWorkload } from "./restore-workload";
-import type { Site, Trial, TrialTask } from "./site";
+import { requireWorkload } from "./restore-workload";
+import type { RestoreTarget, Trial, TrialTask } from "./target";
 import { errorOf, meetTrial, NOT_STARTED, trialClient } from "./trial";
 
 /** The first member is that of the host with the data. A member that is stopped has no service, so no reboot starts it. */
-export const ON_HOSTS: Site<HostsPorts> = {
+export const ON_HOSTS: RestoreTarget<HostsPorts> = {
   async claims({ ports, spec }, names) {
     const facts = await ports.hosts.survey();
     const there = facts.flatMap(({ hasData, copies }, ordinal) => [
@@ -88,7 +88,7 @@ export const ON_HOSTS: Site<HostsPorts> = {
 
   async write(cluster, { host, claim }, bump) {
     const { ports, spec } = cluster;
-    const { templateAnnotations } = await cluster.retry("the hosts to answer", () => demandWorkload(cluster));
+    const { templateAnnotations } = await cluster.retry("the hosts to answer", () => requireWorkload(cluster));
     const task = { id: randomUUID(), scheme: peerScheme(stageOf(templateAnnotations) ?? PLAIN), bump: String(bump) };
     const writing = ports.snapshots.write(host!, claim, writeFlags(spec, namedOrdinal(spec, { token: host! }), task));
     await untilAnswered(cluster, writing, "writing the data").catch((error) => {
@@ -104,7 +104,7 @@ export const ON_HOSTS: Site<HostsPorts> = {
     const name = memberName(spec, first);
     // A replacement that was interrupted would go on.
     await cluster.retry("the first member to be prepared", async () =>
-      writeReplacement(cluster.ports, await demandWorkload(cluster), {}),
+      writeReplacement(cluster.ports, await requireWorkload(cluster), {}),
     );
     await ON_HOSTS.run(cluster, 1, first);
     const look = async (): Promise<{ done: unknown } | string> => {

@@ -6,13 +6,13 @@ import { claimFromTemplate, FatalError, type KubeCluster, templateStorage } from
 import { claimName, classProblems, deleteData, foreignClaims, hasOwnLabels, isForeign, releaseClaim } from "../../data";
 import type { KubePorts } from "../../ports";
 import { awaitJob, failureOf, isRunning, lastExit, ownPods, readJob, removeJob, runJob } from "../snapshot";
-import { deleteWorkload, demandWorkload, scale, startFirst, stopMembers } from "./restore-workload";
-import type { Site, Trial, TrialTask } from "./site";
+import { deleteWorkload, requireWorkload, scale, startFirst, stopMembers } from "./restore-workload";
+import type { RestoreTarget, Trial, TrialTask } from "./target";
 import { errorOf, meetTrial, NOT_STARTED, trialClient } from "./trial";
 
 const CLAIM = "PersistentVolumeClaim";
 
-export const ON_KUBERNETES: Site<KubePorts> = {
+export const ON_KUBERNETES: RestoreTarget<KubePorts> = {
   async claims(cluster, names) {
     const found = await Promise.all(names.map((name) => cluster.get("v1", CLAIM, name)));
     return names.filter((_, index) => found[index] !== undefined);
@@ -101,7 +101,7 @@ export async function deleteClaims(cluster: KubeCluster, names: string[]): Promi
 /** Makes a claim as the spec wants it: the workload's template has the size of the first day. Returns its uid. */
 export function createClaim(cluster: KubeCluster, name: string): Promise<string> {
   return cluster.retry(`${CLAIM} ${name} to be created`, async () => {
-    const workload = await demandWorkload(cluster);
+    const workload = await requireWorkload(cluster);
     const { size, className = templateStorage(workload)?.className } = cluster.spec.storage;
     const made = await cluster.get("v1", CLAIM, name);
     const claim = made ?? (await cluster.ports.kube.create(claimFromTemplate(workload, name, { size, className })));
@@ -115,7 +115,7 @@ async function writeFirstVolume(cluster: KubeCluster, from: string, bump: bigint
   const [name, into] = [restoreJobName(spec), claimName(spec, 0)];
   const id = await createClaim(cluster, into);
   const start = async () => {
-    const scheme = peerScheme(stageOf((await demandWorkload(cluster)).templateAnnotations) ?? PLAIN);
+    const scheme = peerScheme(stageOf((await requireWorkload(cluster)).templateAnnotations) ?? PLAIN);
     await ports.kube.apply(renderWriteJob(spec, { id, from, into, scheme, bump: String(bump) }));
   };
   const texts = { what: "writing the data", consequence: "the members stay stopped" };

@@ -14,16 +14,16 @@ import { restoreAccounts } from "../../users";
 import { makeFit } from "./fit";
 import { hasLeader, insteadOf } from "./recovery-problems";
 import { isOnlyStaged, programOf, type RestoreState } from "./restore-state";
-import type { Site, Survivor } from "./site";
-import { siteOf } from "./site-of";
 import { readSurvivors } from "./survivors";
+import type { RestoreTarget, Survivor } from "./target";
+import { siteOf } from "./target-of";
 import { revisionOn, UnusableData, withTrial } from "./trial";
 
 /** Proves that the members will work on the data of a restore, before one of them is touched. */
 export class Proof {
   /** With the etcd and the volumes of the config. */
   private readonly cluster: Cluster;
-  private readonly site: Site;
+  private readonly site: RestoreTarget;
   private readonly goal: string;
 
   constructor(
@@ -46,7 +46,7 @@ export class Proof {
     await this.site.deleteClaims(cluster, [into]);
     await this.site.createClaim?.(cluster, into);
     return withTrial(this.site, cluster, { from, into }, async (trial) => {
-      this.demandNewest(trial.revision);
+      this.assertNewest(trial.revision);
       const alarms = await makeFit(cluster, trial);
       const users = await restoreAccounts(cluster, trial.address, present);
       const staged = {
@@ -94,12 +94,12 @@ export class Proof {
     return on;
   }
 
-  private demandNewest(revision: bigint): void {
+  private assertNewest(revision: bigint): void {
     const { named } = this;
     const { token, staged } = this.state.restore;
     if (!named) return;
     // etcd leaves an empty database on a new volume before it finds that it cannot join.
-    if (revision <= 1n && !named.vitals) throw new UnusableData(`the database of ${named.name} is empty`);
+    if (revision <= 1n && !named.publicStatus) throw new UnusableData(`the database of ${named.name} is empty`);
     if (staged && !isSnapshot(token) && BigInt(staged.revision) > revision)
       throw this.failure(`${withoutToken(token)} had newer data than ${named.name}`, `Write ${token} again`);
   }
@@ -123,12 +123,14 @@ export class Proof {
   }
 
   /** A trial takes time, in which members may come back and accept writes. */
-  async demandStillNeeded({ revision }: Staged): Promise<void> {
+  async assertStillNeeded({ revision }: Staged): Promise<void> {
     const { cluster } = this.observation;
     const survivors = await cluster.retry("the members", () => readSurvivors(this.site, cluster, this.state.restore));
     if (await cluster.retry("the members", () => hasLeader(cluster)))
       throw new FatalError("ETCD_RESTORE_FAILED", "the members have a quorum again");
-    const ahead = survivors.find(({ vitals, isCorrupt }) => !isCorrupt && (vitals?.revision ?? 0) > BigInt(revision));
+    const ahead = survivors.find(
+      ({ publicStatus, isCorrupt }) => !isCorrupt && (publicStatus?.revision ?? 0) > BigInt(revision),
+    );
     if (ahead) throw this.newer(ahead);
   }
 

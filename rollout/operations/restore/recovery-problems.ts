@@ -2,8 +2,8 @@ import { type RuleAndFix, withoutToken } from "../../../config";
 import { type Cluster, lastingProblem } from "../../cluster";
 import { tolerate } from "../../ports";
 import { dataRequest, type Ledger, unused } from "../../requests";
-import type { Survivor } from "./site";
 import { compareData } from "./survivors";
+import type { Survivor } from "./target";
 
 /** With a quorum, all data is there. While the members elect a leader, they have none for a moment. */
 export async function quorumProblem(cluster: Cluster, silence?: string): Promise<RuleAndFix | undefined> {
@@ -20,21 +20,24 @@ export async function quorumProblem(cluster: Cluster, silence?: string): Promise
 /** Members with a leader may still refuse every client, such as during the alarm CORRUPT. */
 export async function hasLeader(cluster: Cluster): Promise<boolean> {
   const pods = await cluster.allPods();
-  const vitals = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(tolerate("no-answer"))));
-  return vitals.some((each) => each?.leads) || (await cluster.members(pods).catch(tolerate("no-answer"))) !== undefined;
+  const publicStatus = await Promise.all(pods.map((pod) => cluster.publicStatus(pod).catch(tolerate("no-answer"))));
+  return (
+    publicStatus.some((each) => each?.leads) || (await cluster.members(pods).catch(tolerate("no-answer"))) !== undefined
+  );
 }
 
 /** Why the cluster must not continue with the data of this member, as far as that shows without a trial. */
 export function sourceProblem(token: string, survivors: Survivor[], ledger: Ledger): RuleAndFix | undefined {
   const member = withoutToken(token);
   const own = survivors.find(({ name }) => name === member);
-  const running = survivors.filter(({ vitals, isCorrupt }) => vitals && !isCorrupt);
-  const [best] = running.sort((a, b) => compareData(b.vitals!, a.vitals!));
+  const running = survivors.filter(({ publicStatus, isCorrupt }) => publicStatus && !isCorrupt);
+  const [best] = running.sort((a, b) => compareData(b.publicStatus!, a.publicStatus!));
   const other = best ? insteadOf(best.name, ledger) : anyOf(survivors);
   if (!own) return { rule: `${member} has lost its data`, fix: other };
   if (own.isCorrupt) return { rule: `${member} has found damage in its data`, fix: other };
-  if (!best || (own.vitals ? compareData(best.vitals!, own.vitals) <= 0 : ledger.newest === member)) return undefined;
-  const rule = own.vitals
+  if (!best || (own.publicStatus ? compareData(best.publicStatus!, own.publicStatus) <= 0 : ledger.newest === member))
+    return undefined;
+  const rule = own.publicStatus
     ? `${best.name} has newer data than ${member}`
     : `must name the member whose data is kept, but ${member} does not run, while ${best.name} runs and has data`;
   return { rule, fix: other };

@@ -23,7 +23,7 @@ export const RESTORE: RequestRule = {
 export const RECOVER: RequestRule = {
   ...BOTH,
   kind: "recover",
-  demandUnused({ request, review: { ledger }, observation }) {
+  assertUnused({ request, review: { ledger }, observation }) {
     if (entryFor(ledger, request)) refuseUsedRecovery(observation, request, ledger);
   },
 };

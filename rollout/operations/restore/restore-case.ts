@@ -11,7 +11,7 @@ import { claimNames, usedVolumes } from "../../data";
 import { type Case, dataRequest, isPastReturn, type Ledger, type Request, requestProblem } from "../../requests";
 import { quorumProblem, sourceProblem } from "./recovery-problems";
 import { isOnlyStaged, isUnderWay, membersWithVolumes, type RestoreState } from "./restore-state";
-import { siteOf } from "./site-of";
+import { siteOf } from "./target-of";
 
 /** What speaks for and against a request to restore or to recover. */
 export function restoreCase(observation: Observation, spec: EtcdSpec, ledger: Ledger, request: Request): Case {
@@ -24,17 +24,17 @@ export function restoreCase(observation: Observation, spec: EtcdSpec, ledger: Le
   return {
     isBegun: isEmpty || (isOpen && restoring.token === request.value),
     isCalledFor: !members,
-    async obstacle() {
+    async problem() {
       if (isOpen && !isInUse) return undefined;
       return request.kind === "recover"
         ? quorumProblem(cluster, silence)
-        : snapshotObstacle(observation, spec, isOpen ? restoring.members : 0);
+        : whyNoSnapshot(observation, spec, isOpen ? restoring.members : 0);
     },
   };
 }
 
 /** `replaced`: number of members whose volumes an unfinished restore deletes first. */
-async function snapshotObstacle(
+async function whyNoSnapshot(
   observation: Observation,
   spec: EtcdSpec,
   replaced: number,
@@ -83,8 +83,8 @@ export function restoreProblems(state: RestoreState, { backup }: EtcdSpec, ledge
   }
   const { phase, token, saved, staged, members } = restore;
   // As long as all volumes are there, `discard` can be taken back. Releases without a trial do not record what they saved.
-  const isGivenUp = isSnapshot(token) && (isPastReturn(restore) || !staged);
-  const isSafe = phase === undefined ? state.answers : saved !== undefined || isGivenUp;
+  const mayDeleteUnreachable = isSnapshot(token) && (isPastReturn(restore) || !staged);
+  const isSafe = phase === undefined ? state.answers : saved !== undefined || mayDeleteUnreachable;
   if (isSafe || members === 0 || backup?.restore?.discard) return [];
   const why =
     phase === undefined || isSnapshot(token) ? "no member answers" : `the recovery from ${token} is not complete`;

@@ -8,7 +8,7 @@ import { restoreProblems } from "./restore-case";
 import { type RestoreState, readRestoreState } from "./restore-state";
 import { restoreSteps } from "./restore-steps";
 import { withWantedTemplate } from "./restore-workload";
-import { siteOf } from "./site-of";
+import { siteOf } from "./target-of";
 
 export interface RestorePlan {
   steps: PlanStep[];

@@ -2,9 +2,9 @@ import { type EtcdSpec, isSnapshot, recoveryClaimNames, withoutToken } from "../
 import { type Cluster, MOST_MEMBERS, namedOrdinal, type Observation } from "../../cluster";
 import { claimName, claimNames } from "../../data";
 import type { Ledger, Restore } from "../../requests";
-import type { Survivor } from "./site";
-import { siteOf } from "./site-of";
 import { firstOf, readSurvivors } from "./survivors";
+import type { Survivor } from "./target";
+import { siteOf } from "./target-of";
 
 /** A restore at one moment. */
 export interface RestoreState {
@@ -110,8 +110,8 @@ function goalOf(
 ): string | undefined {
   const { token, phase, saved, served } = restore;
   if (phase === undefined || phase === "stopped") return asked;
-  const isGivenUp = asked !== undefined && backup?.restore?.discard;
-  if (phase === "written" && (serves || (served && !isGivenUp))) return token;
+  const mayDeleteUnreachable = asked !== undefined && backup?.restore?.discard;
+  if (phase === "written" && (serves || (served && !mayDeleteUnreachable))) return token;
   return asked ?? (backup && saved) ?? token;
 }
 

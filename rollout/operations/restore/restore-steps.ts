@@ -64,7 +64,7 @@ function membersOf(
     case "resume":
       return all;
     case "compare":
-      return survivors.flatMap(({ name, vitals }) => (vitals || name === withoutToken(goal) ? [] : [name]));
+      return survivors.flatMap(({ name, publicStatus }) => (publicStatus || name === withoutToken(goal) ? [] : [name]));
     case "delete-others":
       return all.filter((_, ordinal) => ordinal !== first && claims.includes(claimName(spec, ordinal)));
     case "check-unused":

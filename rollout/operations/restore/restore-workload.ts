@@ -17,7 +17,7 @@ import { offeredDefaults, renderStage, templateHash } from "../../restarts";
 /** Releases without a ledger keep their annotations under this manager, so that an apply removes them. */
 const RESTORE_MANAGER = "pulumi-etcd-restore";
 
-export async function demandWorkload(cluster: Cluster): Promise<LiveWorkload> {
+export async function requireWorkload(cluster: Cluster): Promise<LiveWorkload> {
   const workload = await cluster.workload();
   if (!workload) throw new Failure("not-found", "there is no workload");
   return workload;
@@ -26,7 +26,7 @@ export async function demandWorkload(cluster: Cluster): Promise<LiveWorkload> {
 /** Without a number, only these annotations are removed. */
 export function scale(cluster: KubeCluster, wanted?: number): Promise<unknown> {
   return cluster.wait("ETCD_RESTORE_INCOMPLETE", "the workload to be scaled", async () => {
-    const workload = await demandWorkload(cluster);
+    const workload = await requireWorkload(cluster);
     return stopMember(cluster, {
       reason: "restore",
       ...scaling(workload, wanted ?? workload.replicas, RESTORE_MANAGER),
@@ -78,7 +78,7 @@ export async function startFirst(observation: KubeObservation, spec: EtcdSpec): 
   const wanted = wantedWorkload(observation, spec, 1);
   await cluster.retry("the first member to be prepared", async () => {
     // A member whose replacement was interrupted would still count.
-    await writeReplacement(cluster.ports, await demandWorkload(cluster), {});
+    await writeReplacement(cluster.ports, await requireWorkload(cluster), {});
     await closeBootstrap(cluster);
     await markVolumes(cluster);
   });
@@ -90,7 +90,7 @@ export async function startFirst(observation: KubeObservation, spec: EtcdSpec): 
     const trouble = pod.trouble || "it is not ready yet";
     if (pod.annotations[TEMPLATE_HASH] === templateHash(wanted)) return trouble;
     // Until then, the next pod could get the previous template again.
-    const { observedGeneration, generation } = await demandWorkload(cluster);
+    const { observedGeneration, generation } = await requireWorkload(cluster);
     if (observedGeneration < generation) return "the workload's controller has not seen its latest change yet";
     return (await tryStop(cluster, { reason: "restore", pod })) || trouble;
   };

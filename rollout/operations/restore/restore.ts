@@ -34,9 +34,9 @@ import { hasLeader } from "./recovery-problems";
 import { restoreProblems } from "./restore-case";
 import type { RestoreState } from "./restore-state";
 import { restoreSteps } from "./restore-steps";
-import type { Site } from "./site";
-import { siteOf } from "./site-of";
 import { firstOf } from "./survivors";
+import type { RestoreTarget } from "./target";
+import { siteOf } from "./target-of";
 import { revisionOn } from "./trial";
 
 /** For how long members are awaited that had no quorum when they stopped. */
@@ -49,7 +49,7 @@ const START_MS = 60_000;
 export class DataRestore {
   /** With the etcd and the volumes of the config. */
   private readonly cluster: Cluster;
-  private readonly site: Site;
+  private readonly site: RestoreTarget;
   private readonly proof: Proof;
   private readonly goal: string;
   /** As the ledger has it. */
@@ -130,11 +130,11 @@ export class DataRestore {
     const { cluster } = this.observation;
     if (this.restore.phase === undefined) {
       const pods = await cluster.retry("the members' pods", () => cluster.allPods());
-      const vitals = await cluster.despiteOutage(() =>
-        Promise.all(pods.map((pod) => cluster.vitals(pod).catch(tolerate("no-answer")))),
+      const publicStatus = await cluster.despiteOutage(() =>
+        Promise.all(pods.map((pod) => cluster.publicStatus(pod).catch(tolerate("no-answer")))),
       );
-      if (!isSnapshot(this.goal)) await this.proof.demandStillNeeded(this.staged!);
-      const revision = highest(this.ledger.revision, ...vitals.map((each) => each?.revision));
+      if (!isSnapshot(this.goal)) await this.proof.assertStillNeeded(this.staged!);
+      const revision = highest(this.ledger.revision, ...publicStatus.map((each) => each?.revision));
       await this.enter("stopped", { revision: String(revision) });
     }
     await this.site.stop(cluster);

@@ -1,11 +1,11 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import { blamedIn, type Cluster, namedOrdinal } from "../../cluster";
 import { claimName, hasNoData } from "../../data";
-import { type LivePod, tolerate, type Vitals } from "../../ports";
+import { type LivePod, type PublicStatus, tolerate } from "../../ports";
 import { isPastReturn, type Restore } from "../../requests";
-import type { Site, Survivor } from "./site";
+import type { RestoreTarget, Survivor } from "./target";
 
-export async function readSurvivors(site: Site, cluster: Cluster, restore: Restore): Promise<Survivor[]> {
+export async function readSurvivors(site: RestoreTarget, cluster: Cluster, restore: Restore): Promise<Survivor[]> {
   const pods = await cluster.allPods();
   const survivors: Survivor[] = [];
   for (let ordinal = 0; ordinal < restore.members; ordinal++) {
@@ -13,10 +13,11 @@ export async function readSurvivors(site: Site, cluster: Cluster, restore: Resto
     const claim = claimName(cluster.spec, ordinal);
     const pod = pods.find((each) => each.ordinal === ordinal);
     if (!(await site.hasVolume(cluster, claim))) continue;
-    const vitals = pod && (await cluster.vitals(pod).catch(tolerate("no-answer")));
-    if (!vitals && hasNoData(pod)) continue;
-    const isCorrupt = pod !== undefined && vitals?.alarm !== undefined && (await isBlamed(cluster, pod, vitals));
-    survivors.push({ name: memberName(cluster.spec, ordinal), claim, vitals, isCorrupt });
+    const publicStatus = pod && (await cluster.publicStatus(pod).catch(tolerate("no-answer")));
+    if (!publicStatus && hasNoData(pod)) continue;
+    const isCorrupt =
+      pod !== undefined && publicStatus?.alarm !== undefined && (await isBlamed(cluster, pod, publicStatus));
+    survivors.push({ name: memberName(cluster.spec, ordinal), claim, publicStatus, isCorrupt });
   }
   return survivors;
 }
@@ -27,12 +28,12 @@ export function firstOf(spec: EtcdSpec, { first }: Restore): number {
 }
 
 /** Every member reports the alarm, whichever has raised it. */
-async function isBlamed(cluster: Cluster, pod: LivePod, { id }: Vitals): Promise<boolean> {
+async function isBlamed(cluster: Cluster, pod: LivePod, { id }: PublicStatus): Promise<boolean> {
   const { alarms = [] } = (await cluster.status(pod).catch(tolerate("no-answer"))) ?? {};
   return blamedIn(alarms).includes(id);
 }
 
 /** Positive if `a` has newer data than `b`. Users and leases change without a new revision. */
-export function compareData(a: Vitals, b: Vitals): number {
+export function compareData(a: PublicStatus, b: PublicStatus): number {
   return (a.revision ?? 0) - (b.revision ?? 0) || a.applied - b.applied;
 }

@@ -4,7 +4,7 @@ import { CALL_DEADLINE_MS, type Cluster, FatalError, ROOT } from "../../cluster"
 import type { MemberAddress } from "../../ports";
 import { TemporaryCa } from "../../x509";
 import type { Exit } from "../snapshot";
-import type { Site, Trial, TrialTask } from "./site";
+import type { RestoreTarget, Trial, TrialTask } from "./target";
 
 /** etcd itself has rejected the data. Any other failure of a trial says nothing about it. */
 export class UnusableData extends FatalError {
@@ -17,7 +17,7 @@ export const NOT_STARTED = "its etcd has not started. If the database is large, 
 
 /** Restores data beside the members, starts the etcd of the cluster's spec on it, and lets `visit` use that. */
 export async function withTrial<T>(
-  site: Site,
+  site: RestoreTarget,
   cluster: Cluster,
   task: TrialTask,
   visit: (trial: Trial) => Promise<T>,
@@ -68,7 +68,11 @@ export function errorOf({ container, cause, reason }: Exit, { version, hosts, st
 }
 
 /** The revision of the data on a volume; undefined if etcd cannot use that data. */
-export async function revisionOn(site: Site, cluster: Cluster, from: TrialSource): Promise<bigint | undefined> {
+export async function revisionOn(
+  site: RestoreTarget,
+  cluster: Cluster,
+  from: TrialSource,
+): Promise<bigint | undefined> {
   try {
     return await withTrial(site, cluster, { from }, async ({ revision }) => revision);
   } catch (error) {

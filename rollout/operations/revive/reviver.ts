@@ -111,9 +111,9 @@ export class Reviver {
     this.rollback.watch(updateRevision, all);
     const failed = this.failures.definite(pods.filter(({ revision }) => revision === updateRevision));
     if (failed.length > 0) throw new CannotStart(cluster, failed);
-    const obstacle = await this.restartOutdated(pods, workload);
+    const problem = await this.restartOutdated(pods, workload);
     await registerCutOff(cluster, pods);
-    if (obstacle) return obstacle;
+    if (problem) return problem;
     const names = [...Array(cluster.spec.replicas).keys()].map((ordinal) => memberName(cluster.spec, ordinal));
     const matters = (name: string, ordinal: number): boolean =>
       this.restarted.has(name) || absent.includes(ordinal) || pods.some((pod) => pod.name === name && isFailing(pod));
@@ -135,13 +135,13 @@ export class Reviver {
     const report = left.length > 0 ? await this.revival.cutOff!.watch.look() : undefined;
     const leaderless = left.filter(({ name }) => report!.leaderless.some((pod) => pod.name === name));
     for (const pod of stuck.filter(isDown)) {
-      const obstacle = await this.restart([pod], workload, "revival");
-      if (obstacle) return obstacle;
+      const problem = await this.restart([pod], workload, "revival");
+      if (problem) return problem;
     }
     // At the same moment, so that none finds a leader with the help of one that is back already.
-    const obstacle = await this.restart(leaderless, workload, "cut-off");
+    const problem = await this.restart(leaderless, workload, "cut-off");
     const voting = [...stuck, ...left].find((pod) => pod.running && !leaderless.includes(pod));
-    if (obstacle || !voting) return obstacle;
+    if (problem || !voting) return problem;
     // The config may not end the failure of a sidecar, so the members that have restarted must show that first.
     const awaited = updated.find(({ ready }) => !ready);
     if (awaited) return `${awaited.name}: ${withAdvice(this.cluster, awaited)}`;
@@ -160,9 +160,9 @@ export class Reviver {
     const watch = this.revival.cutOff?.watch;
     const stops = pods.map((pod) => tryStop(cluster, { reason, pod, workload, journal, watch }));
     // No stop may outlast the failure of another.
-    const obstacles = await Promise.all(stops.map((stop) => stop.catch(failedStep)));
+    const problems = await Promise.all(stops.map((stop) => stop.catch(failedStep)));
     for (const [index, { name }] of pods.entries()) {
-      if (obstacles[index] || this.restarted.has(name)) continue;
+      if (problems[index] || this.restarted.has(name)) continue;
       report.progress?.(`repair: restarting ${name}`);
       this.restarted.set(name, clock.monotonic());
     }

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../../manifests";
 import type { KubeCluster } from "../../cluster";
-import { type Listed, type Objection, type ProgramExit, tolerate } from "../../ports";
+import { type ApiRejection, type Listed, type ProgramExit, tolerate } from "../../ports";
 
 interface PodStatus {
   message?: string;
@@ -91,7 +91,7 @@ export function lastExit(pods: Listed[]): Exit | undefined {
 }
 
 /** What Kubernetes says about a Job that does not get on; undefined if nothing, or if its Events may not be read. */
-export async function holdUp(cluster: KubeCluster, job: KubeObject): Promise<Objection | undefined> {
+export async function holdUp(cluster: KubeCluster, job: KubeObject): Promise<ApiRejection | undefined> {
   const { ports, spec } = cluster;
   const pods = await podsOfJob(cluster, job.metadata.name);
   const conditions = pods.flatMap((pod) => statusOf(pod).conditions ?? []);
@@ -103,7 +103,7 @@ export async function holdUp(cluster: KubeCluster, job: KubeObject): Promise<Obj
   const events = (await ports.kube.list("v1", "Event", spec.namespace).catch(tolerate("forbidden", "not-found"))) ?? [];
   const isWarning = ({ type, involvedObject }: KubeObject) =>
     type === "Warning" && uids.includes((involvedObject as { uid?: string }).uid);
-  return events.findLast(isWarning)?.objection;
+  return events.findLast(isWarning)?.rejection;
 }
 
 function statusOf({ status }: KubeObject): PodStatus {

@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../../config";
 import { type KubeObject, SNAPSHOT_FOR } from "../../../manifests";
 import { DeadlineError, dataSize, FatalError, type KubeCluster, timeFor, type Work } from "../../cluster";
-import { ANY_FAILURE, type Objection, tolerate } from "../../ports";
+import { ANY_FAILURE, type ApiRejection, tolerate } from "../../ports";
 import { endSidecars, type Outcome, outcomeOf } from "./job-outcome";
 import { hasReadyContainer, holdUp, lastExit, ownPods, podsOfJob, runningContainer } from "./job-pods";
 
@@ -30,9 +30,9 @@ export interface SnapshotJob extends JobResult {
 export class HeldUp extends DeadlineError {
   constructor(
     { failureCode, message, cause }: DeadlineError,
-    readonly objection: Objection,
+    readonly rejection: ApiRejection,
   ) {
-    super(failureCode, `${message}. Kubernetes says: ${objection.text}`, { cause });
+    super(failureCode, `${message}. Kubernetes says: ${rejection.text}`, { cause });
   }
 }
 

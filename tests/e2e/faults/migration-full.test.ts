@@ -41,7 +41,10 @@ describeOnCluster("faults: a migration", () => {
       useMembers(scenario, own);
       await scenario.stack.set({ "etcd:migrate.removeOld": "true" });
     },
-    happens: killed("CLI", atStep({ during: "migrate", member: `${OLD}-1` }, { during: "migrate", heir: `${OLD}-1` })),
+    happens: killed(
+      "CLI",
+      atStep({ during: "migrate", member: `${OLD}-1` }, { during: "migrate", successor: `${OLD}-1` }),
+    ),
     restarts: 0,
   });
 });

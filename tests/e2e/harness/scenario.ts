@@ -15,7 +15,7 @@ import { eventually } from "./eventually";
 import { memberPod } from "./evidence/pod-watch";
 import { type SecretValue, secretsOfKubeconfig, secretsOfObject } from "./evidence/secret-scan";
 import { isUp, type PodState } from "./evidence/timeline";
-import { demandKnown, type Known } from "./known-options";
+import { assertKnown, type Known } from "./known-options";
 import { Project } from "./program/project";
 import { PulumiStack } from "./program/pulumi";
 import { installUnlocked, NO_DOWNLOADS, type Versions } from "./program/unlocked";
@@ -94,7 +94,7 @@ export class Scenario {
   }
 
   static async open(options: ScenarioOptions): Promise<Scenario> {
-    demandKnown("a scenario", options, SCENARIO_OPTIONS);
+    assertKnown("a scenario", options, SCENARIO_OPTIONS);
     const scenario = new Scenario(options);
     try {
       await scenario.#prepare();

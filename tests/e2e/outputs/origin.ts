@@ -33,7 +33,7 @@ interface Plan {
 }
 
 /** The resources of our components that a preview replaces or deletes, as `Type::name`. Throws if it fails. */
-export async function doomed(project: Project): Promise<string[]> {
+export async function toDelete(project: Project): Promise<string[]> {
   const { steps }: Plan = JSON.parse(await project.pulumi("preview", "--json"));
   return steps
     .filter(({ op, urn }) => /replace|delete/.test(op) && urn.includes("etcd:index:"))

@@ -2,7 +2,7 @@ import { appendFileSync, copyFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describeWithHosts, testHosts } from "../../hosts/ssh/test-host";
 import { Project } from "../harness/program/project";
-import { demandNew, recordState } from "../harness/program/recorded-state";
+import { assertNew, recordState } from "../harness/program/recorded-state";
 
 const RECORDING_TIMEOUT_MS = 20 * 60_000;
 
@@ -23,7 +23,7 @@ describeWithHosts("the state of this release on hosts", () => {
     "is recorded",
     async () => {
       const fixture = join(process.env.PULUMI_ETCD_E2E_STATES ?? "", "hosts.json");
-      demandNew(fixture);
+      assertNew(fixture);
       for (const machine of machines) await machine.start();
       project = await Project.create({ main: "index.js", program: PROGRAM, packageManager: "npm" });
       const hosts = machines.map(({ name, address, clientKeyFile, access: { port, hostKey } }) => {

@@ -6,7 +6,7 @@ import { type Environment, environment } from "../harness/cluster/environment";
 import { putUserSecret } from "../harness/cluster/user-secret";
 import { snapshotsOf, takeSnapshot } from "../harness/operations/snapshots";
 import { PulumiStack } from "../harness/program/pulumi";
-import { demandNew, recordState } from "../harness/program/recorded-state";
+import { assertNew, recordState } from "../harness/program/recorded-state";
 
 const RECORDING_TIMEOUT_MS = 12 * 60_000;
 
@@ -21,7 +21,7 @@ function describeState(what: string, replicas: number, prepare: Action, use?: Ac
     step(
       "is recorded",
       async () => {
-        demandNew(fixture(what));
+        assertNew(fixture(what));
         const { stack, kube } = current();
         await stack.up({ skipPreview: true });
         await use?.(current());
@@ -59,7 +59,7 @@ describeOnCluster("states of this release", () => {
     step(
       "is recorded for a stack that creates and protects its namespace",
       async () => {
-        demandNew(fixture("namespace"));
+        assertNew(fixture("namespace"));
         const { kube } = current();
         own = await namespaced(current(), environment());
         await own.up({ skipPreview: true });

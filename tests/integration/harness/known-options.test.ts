@@ -1,6 +1,6 @@
 import { describeChange, describeCreation, describeFault, OVER_TLS, onScenario, Scenario } from "../../e2e/harness";
 import { describeOperation } from "../../e2e/harness/cases/change";
-import { demandKnown } from "../../e2e/harness/known-options";
+import { assertKnown } from "../../e2e/harness/known-options";
 import { updateUnderLoad } from "../../e2e/harness/operations/recorded-update";
 import { Project } from "../../e2e/harness/program/project";
 import { PulumiStack } from "../../e2e/harness/program/pulumi";
@@ -15,9 +15,9 @@ const stack = new PulumiStack(unused, "stack", "", "");
 
 test("known options pass, and the error for another one lists them", () => {
   const known = { says: true, retry: { pauseMs: true } };
-  expect(() => demandKnown("a change", { says: ["text"], retry: { pauseMs: 1 } }, known)).not.toThrow();
-  expect(() => demandKnown("a change", { retry: undefined }, known)).not.toThrow();
-  expect(() => demandKnown("a change", { sais: undefined }, known)).toThrow(
+  expect(() => assertKnown("a change", { says: ["text"], retry: { pauseMs: 1 } }, known)).not.toThrow();
+  expect(() => assertKnown("a change", { retry: undefined }, known)).not.toThrow();
+  expect(() => assertKnown("a change", { sais: undefined }, known)).toThrow(
     'a change has no option "sais". Its options are says, retry',
   );
 });

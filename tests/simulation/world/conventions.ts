@@ -5,7 +5,7 @@ import { frozen } from "./frozen";
 import type { World } from "./world";
 
 /** Throws if an update writes a whole object without a name of its `commonMetadata`, or changes what a claim template has of it. */
-export function demandConventions(world: World, object: KubeObject): void {
+export function assertConventions(world: World, object: KubeObject): void {
   const { kind, metadata, spec } = object;
   const live = world.workload?.object;
   const isWorkload = kind === live?.kind && metadata.name === live.metadata.name;

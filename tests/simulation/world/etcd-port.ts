@@ -96,14 +96,15 @@ export class SimulatedEtcd implements EtcdPort {
   async moveLeader(address: MemberAddress, transfereeId: string) {
     const { member } = this.reachQuorum(address);
     const { raft } = this.world;
-    const heir = raft.members.find((candidate) => candidate.id === transfereeId);
+    const successor = raft.members.find((candidate) => candidate.id === transfereeId);
     if (raft.leader !== member) throw new Failure("no-answer", "etcdserver: not leader");
-    if (!heir || heir.isLearner) throw new Failure("no-answer", "etcdserver: leader transferee is not a voter");
-    if (!raft.leads(heir) || heir.stored < raft.committed)
+    if (!successor || successor.isLearner)
+      throw new Failure("no-answer", "etcdserver: leader transferee is not a voter");
+    if (!raft.leads(successor) || successor.stored < raft.committed)
       throw new Failure("no-answer", "etcdserver: leader transfer timed out");
-    if (heir === member) return;
-    raft.moveLeader(heir);
-    this.moved(member.name, heir.name);
+    if (successor === member) return;
+    raft.moveLeader(successor);
+    this.moved(member.name, successor.name);
   }
 
   async accounts(address: MemberAddress) {
@@ -214,7 +215,7 @@ export class SimulatedEtcd implements EtcdPort {
     return false;
   }
 
-  async vitals(address: PodAddress) {
+  async publicStatus(address: PodAddress) {
     const { member, process } = this.find(address);
     const { version } = process;
     return {

@@ -10,7 +10,7 @@ import {
   type Right,
 } from "../../../rollout/ports";
 import type { CertificateObject } from "./cert-manager";
-import { demandConventions, patchedMetadata } from "./conventions";
+import { assertConventions, patchedMetadata } from "./conventions";
 import { frozen } from "./frozen";
 import { OLD } from "./old-set";
 import { configMapsOf, livePod, podObject, secretsOf } from "./pods";
@@ -59,7 +59,7 @@ export class SimulatedKube implements KubePort {
 
   async apply(object: KubeObject, options: ApplyOptions = {}) {
     if (!options.fieldManager && !(object.kind === "Pod" && "ownerReferences" in object.metadata))
-      demandConventions(this.world, object);
+      assertConventions(this.world, object);
     if (options.dryRun) return object.kind === "Pod" ? this.world.room.admit(object) : frozen(object);
     const { kind } = object;
     if (kind === this.world.workload?.object.kind && object.metadata.name === this.world.spec.name)
@@ -141,21 +141,20 @@ export class SimulatedKube implements KubePort {
     if (kind === "Node") return this.world.room.node();
     if (kind === "Lease") return this.world.lease;
     if (kind === "Job") return this.world.jobs.get(name);
-    if (kind === "CronJob" || kind === "StorageClass") return this.world.surroundings.get(`${kind}/${name}`);
+    if (kind === "CronJob" || kind === "StorageClass") return this.world.guardPorts.get(`${kind}/${name}`);
     if (["Service", "PodDisruptionBudget", "NetworkPolicy"].includes(kind)) {
-      const { surroundings, people } = this.world;
+      const { guardPorts, people } = this.world;
       const areMade =
         workload ||
         (this.world.data.update && !this.world.hadWorkload) ||
-        surroundings.has(`Service/${this.world.spec.name}`);
+        guardPorts.has(`Service/${this.world.spec.name}`);
       const isThere = areMade && !people.deletedSurroundings.has(`${kind}/${name}`);
       return (
-        surroundings.get(`${kind}/${name}`) ??
+        guardPorts.get(`${kind}/${name}`) ??
         (isThere ? { apiVersion: _apiVersion, kind, metadata: { name } } : undefined)
       );
     }
-    if (kind === "PersistentVolumeClaim")
-      return this.world.surroundings.get(`${kind}/${name}`) ?? this.claim(kind, name);
+    if (kind === "PersistentVolumeClaim") return this.world.guardPorts.get(`${kind}/${name}`) ?? this.claim(kind, name);
     if (["Deployment", "StatefulSet", "DaemonSet"].includes(kind) && ![this.world.spec.name, OLD].includes(name))
       return this.world.clients.find(kind, name)?.object();
     if (kind === workload?.object.kind) return workload.object;
@@ -203,13 +202,13 @@ export class SimulatedKube implements KubePort {
   }
 
   async create(object: KubeObject): Promise<KubeObject> {
-    demandConventions(this.world, object);
+    assertConventions(this.world, object);
     if (object.kind === "PersistentVolumeClaim") return this.world.volumes.create(object);
     return this.writeLease(object);
   }
 
   async replace(object: KubeObject): Promise<KubeObject> {
-    demandConventions(this.world, object);
+    assertConventions(this.world, object);
     return this.writeLease(object);
   }
 

@@ -173,7 +173,7 @@ export class Raft {
       throw new Failure("no-answer", "etcdserver: Peer URLs already exists");
     if (this.members.some(({ isLearner }) => isLearner))
       throw new Failure("no-answer", "etcdserver: too many learner members in cluster");
-    this.demandHealthy(this.voters, this.voters.length);
+    this.assertHealthy(this.voters, this.voters.length);
     this.added += 1;
     this.members.push({
       id: `b${ordinal}${this.added}`,
@@ -208,7 +208,7 @@ export class Raft {
     const member = this.members.find((each) => each.id === id);
     if (!member) throw new Failure("no-answer", "etcdserver: member not found");
     const others = this.voters.filter((voter) => voter !== member);
-    if (!member.isLearner && member.process) this.demandHealthy(others, Math.floor(others.length / 2) + 1);
+    if (!member.isLearner && member.process) this.assertHealthy(others, Math.floor(others.length / 2) + 1);
     // The removal is an entry of the log: the majority that commits it has all earlier ones.
     for (const voter of this.voters.toSorted((a, b) => b.stored - a.stored).slice(0, this.majority))
       if (voter.process) voter.stored = Math.max(voter.stored, this.committed);
@@ -217,7 +217,7 @@ export class Raft {
     this.changed();
   }
 
-  private demandHealthy(members: RaftMember[], least: number): void {
+  private assertHealthy(members: RaftMember[], least: number): void {
     const { leader } = this;
     const there = members.filter((member) => leader && (member === leader || this.reaches(leader, member)));
     if (there.length < least) throw new Failure("no-answer", "etcdserver: unhealthy cluster");

@@ -1,5 +1,5 @@
 import { identity, rollout, trustBundle } from "../../../components/providers";
-import { demandSameCluster, WrongGuess } from "../../../components/providers/connection";
+import { assertSameCluster, WrongGuess } from "../../../components/providers/connection";
 import { lastRun } from "../../../components/providers/last-run";
 import { Command } from "../../../components/providers/session";
 import { toWire } from "../../../components/state/wire";
@@ -129,15 +129,15 @@ describe("an explicit provider", () => {
     }) as never;
 
   test("must connect to the same cluster as the engine", async () => {
-    await demandSameCluster(seen("a"), { kubeSystem: "a" });
-    await expect(demandSameCluster(seen("b"), { kubeSystem: "a" })).rejects.toThrow(
+    await assertSameCluster(seen("a"), { kubeSystem: "a" });
+    await expect(assertSameCluster(seen("b"), { kubeSystem: "a" })).rejects.toThrow(
       /^provider: .* connects to another Kubernetes cluster/,
     );
   });
 
   test("with settings that the preview does not know is not refused", async () => {
     const guessed = { kubeSystem: "a", guessed: true };
-    await expect(demandSameCluster(seen("b"), guessed)).rejects.toThrow(WrongGuess);
+    await expect(assertSameCluster(seen("b"), guessed)).rejects.toThrow(WrongGuess);
     const { portsFor } = jest.requireActual("../../../components/providers/ports");
     const connection = { ...guessed, kubeconfig: "/there/is/none" };
     await expect(portsFor({ resourceUrn, connection }, new Command().sessionOf({}))).rejects.toThrow(WrongGuess);

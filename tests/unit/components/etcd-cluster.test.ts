@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
-import { demandTrusted } from "../../../components/cluster/certificates";
-import { demandRolledOut } from "../../../components/cluster/workload";
+import { assertTrusted } from "../../../components/cluster/certificates";
+import { assertRolledOut } from "../../../components/cluster/workload";
 import { fromWire, toWire } from "../../../components/state/wire";
 import { type EtcdSpec, parseSpec } from "../../../config";
 import { renderCertificates } from "../../../manifests";
@@ -193,12 +193,12 @@ test("the user's Secrets are copied between trust bundle and rollout", async () 
 
 test("the program fails if Rollout did not run for the workload's spec", () => {
   const { spec } = parseSpec({ name: "walked" });
-  expect(() => demandRolledOut(structuredClone(spec), spec)).not.toThrow();
+  expect(() => assertRolledOut(structuredClone(spec), spec)).not.toThrow();
   const shuffled = Object.fromEntries(Object.entries(spec).reverse()) as unknown as EtcdSpec;
-  expect(() => demandRolledOut(shuffled, spec)).not.toThrow();
+  expect(() => assertRolledOut(shuffled, spec)).not.toThrow();
   const wrong = { ...spec, storage: { size: "1Ti" } };
-  expect(() => demandRolledOut(wrong, spec)).toThrow(pulumi.RunError);
-  expect(() => demandRolledOut(wrong, spec)).toThrow(
+  expect(() => assertRolledOut(wrong, spec)).toThrow(pulumi.RunError);
+  expect(() => assertRolledOut(wrong, spec)).toThrow(
     /StatefulSet etcd\/walked: .* have not been updated to this config/,
   );
 });
@@ -221,7 +221,7 @@ async function protectedTypes(
 
 test("the program fails if TrustBundle did not run for the certificates' spec", () => {
   const spec = (tls: object) => parseSpec({ tls: { ...TLS, ...tls } }).spec;
-  const fails = (tls: object) => () => demandTrusted(spec({}), spec(tls), "etcd-peer-cert");
+  const fails = (tls: object) => () => assertTrusted(spec({}), spec(tls), "etcd-peer-cert");
   expect(fails({})).not.toThrow();
   const others = { rotate: "1", issuerRef: { name: "other" }, certificates: [{ alias: "peer", dnsNames: ["x.org"] }] };
   for (const [key, value] of Object.entries(others))

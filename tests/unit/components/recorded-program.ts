@@ -118,8 +118,8 @@ export function withoutSecrets<T>(value: T): T {
 }
 
 /** The declared resource that continues a resource of the state. */
-export function heirOf({ urn }: RecordedResource, declared: Declared[]): Declared {
-  const heir = declared.find(({ urns }) => urns.includes(urn));
-  if (!heir) throw new Error(`the program declares no resource with this URN or with an alias for it: ${urn}`);
-  return heir;
+export function successorOf({ urn }: RecordedResource, declared: Declared[]): Declared {
+  const successor = declared.find(({ urns }) => urns.includes(urn));
+  if (!successor) throw new Error(`the program declares no resource with this URN or with an alias for it: ${urn}`);
+  return successor;
 }

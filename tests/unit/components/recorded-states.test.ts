@@ -2,7 +2,7 @@ import * as providers from "../../../components/providers";
 import { keepVersion } from "../../../components/providers/hosts-version";
 import { fromWire, toWire } from "../../../components/state/wire";
 import { finalStage, renderWorkload, TEMPLATE_HASH } from "../../../manifests";
-import { type Declared, declaredFor, heirOf, OWNER_ID, withoutSecrets, withPodDefaults } from "./recorded-program";
+import { type Declared, declaredFor, OWNER_ID, successorOf, withoutSecrets, withPodDefaults } from "./recorded-program";
 import { type RecordedResource, type RecordedState, recordedStates, stackOf } from "./recorded-state";
 
 type Properties = Record<string, unknown>;
@@ -141,10 +141,10 @@ describe.each(recordedStates())("%s", (_, state) => {
   beforeAll(async () => {
     declared = await declaredFor(state);
   });
-  const heir = (resource: RecordedResource) => heirOf(resource, declared);
+  const successor = (resource: RecordedResource) => successorOf(resource, declared);
 
   test.each(named(custom(state)))("%s is still declared, by its URN or by an alias", (_, resource) => {
-    expect(heir(resource).urns).toContain(resource.urn);
+    expect(successor(resource).urns).toContain(resource.urn);
   });
 
   test.each(named(dynamic(state)))(
@@ -159,14 +159,14 @@ describe.each(recordedStates())("%s", (_, state) => {
   test.each(named(dynamic(state)))(
     "%s: the inputs of the present program replace nothing, and cause no change after the state is rewritten",
     async (_, resource) => {
-      const { first, second } = await diffs(resource, heir(resource).inputs);
+      const { first, second } = await diffs(resource, successor(resource).inputs);
       expect(first.replaces).toBeUndefined();
       expect(second).toEqual({ changes: false });
     },
   );
 
   test.each(named(others(state)))("%s is declared with the same inputs", (_, resource) => {
-    const { inputs, replacementTrigger, protect } = heir(resource);
+    const { inputs, replacementTrigger, protect } = successor(resource);
     expect(declarable(inputs)).toEqual(taken({ ...resource, inputs: declarable(resource.inputs) }, state));
     expect(replacementTrigger).toEqual(resource.replacementTrigger);
     // The headless Service now shares the protection of the workload.

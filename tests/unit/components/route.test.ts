@@ -1,5 +1,5 @@
-import { checkRoute, claimPlace } from "../../../components/providers/clearance";
 import { isReconnected } from "../../../components/providers/connection";
+import { checkRoute, claimPlace } from "../../../components/providers/preflight";
 import { replacesObjects, routeOf } from "../../../components/providers/route";
 import { Command } from "../../../components/providers/session";
 import { renamedText } from "../../../components/state/renamed";

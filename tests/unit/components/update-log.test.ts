@@ -162,9 +162,9 @@ test("a log gets the whole of a step that the summary wraps", () => {
 test("another operation counts its planned steps, also while one waits", async () => {
   const { update } = start();
   const steps = ["remove", "add", "start"].map((kind) => ({ during: "replace", kind, member: "db-1" }));
-  update.foresee([{ kind: "take-snapshot" }, ...steps]);
+  update.predict([{ kind: "take-snapshot" }, ...steps]);
   await update.during(async () => {
-    update.begin({ step: { ...steps[0], kind: "move-leader", heir: "db-0" } });
+    update.begin({ step: { ...steps[0], kind: "move-leader", successor: "db-0" } });
     update.begin({ step: { ...steps[2] } });
     update.progress("waiting for a pod");
     update.step({ step: steps[2] });
@@ -198,7 +198,7 @@ test("a check that fails between two resources ends the summary once, with the n
 
 test("the summary says who is cut off before the last rolling restart, because Ctrl-C leaves it without an end", async () => {
   const { update } = start();
-  update.foresee([], [{ kind: "scheme", workloads: [], summary: "clients that use http:// lose access" }]);
+  update.predict([], [{ kind: "scheme", workloads: [], summary: "clients that use http:// lose access" }]);
   await update.during(async () => {
     for (const number of [1, 2])
       for (const member of ["db-1", "db-0"]) {

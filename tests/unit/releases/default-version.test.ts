@@ -65,7 +65,7 @@ describe("the defaults of the liveness probe and of the volume for snapshots", (
   async function defaultsOf({ faults }, olds, more = {}) {
     const { name, namespace, workload } = plainSpec();
     const news = { stack: "organization/etcd/test", place: { name, namespace, workload }, backupSize: "40Gi", ...more };
-    const inputs = { ...news, ...identity.unforeseen(olds, news) };
+    const inputs = { ...news, ...identity.inputsWithoutPlan(olds, news) };
     const { liveness, backupSize } = {
       ...inputs,
       ...(await faults.run((ports) => identity.check(ports, olds, inputs, new Command().sessionOf({})))),

@@ -4,7 +4,7 @@ import type { Takeover, TakeoverProblem } from "../../../ports";
 import { type Candidate, mismatch, nameOf, nextFlags } from "./candidate";
 import { settingWarnings } from "./lost-settings";
 import { listenerWarnings, problemsOf } from "./problems";
-import { demandedNames, tlsWarnings } from "./tls-problems";
+import { requiredNames, tlsWarnings } from "./tls-problems";
 import { replacedDropIns, unitChanges } from "./unit-settings";
 
 /** What runs on a host. `etcd`: a member that somebody else has set up. */
@@ -40,7 +40,7 @@ export function takeoverOf(spec: EtcdSpec, found: Found[]): Takeover {
     warnings: shared(members, (member) =>
       [tlsWarnings, listenerWarnings, settingWarnings, unitWarnings].flatMap((find) => find(member)),
     ),
-    demandedNames: members.flatMap(demandedNames),
+    requiredNames: members.flatMap(requiredNames),
     versions: Object.fromEntries(
       members.flatMap((each) => (each.etcd.version ? [[nameOf(each), each.etcd.version]] : [])),
     ),

@@ -69,7 +69,7 @@ export function tlsWarnings({ hasTwoCas }: Candidate): string[] {
 }
 
 /** What the flags that admit by name demand of the certificates that the program issues. */
-export function demandedNames({ etcd: { flags } }: Candidate): ArgumentEdit[] {
+export function requiredNames({ etcd: { flags } }: Candidate): ArgumentEdit[] {
   const first = (flag: string): string[] => flags[flag]?.split(",").slice(0, 1) ?? [];
   const named = (alias: string, name: string): ArgumentEdit => [
     ["tls", "certificates", { alias }, canonicalIp(name) ? "ipAddresses" : "dnsNames"],

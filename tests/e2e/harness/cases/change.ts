@@ -1,6 +1,6 @@
 import type { Scheme } from "../../writer/config";
 import { type Aftermath, inspect, lookAfterwards } from "../evidence/aftermath";
-import { demandKnown } from "../known-options";
+import { assertKnown } from "../known-options";
 import type { Inspection } from "../load/etcd-writer";
 import { CHANGE_OPTIONS, type Change, carryOut, type Evidence } from "../operations/change";
 import { resourceRows } from "../program/terminal-lines";
@@ -20,7 +20,7 @@ const OPERATION_TIMEOUT_MS = 20 * 60_000;
 
 /** Carries out a change while clients write, and tests everything that must hold during and after it. */
 export function describeChange(title: string, step: Step, scenario: () => Scenario, change: Change): void {
-  demandKnown(`the change "${title}"`, change, CHANGE_OPTIONS);
+  assertKnown(`the change "${title}"`, change, CHANGE_OPTIONS);
   describe(title, () => {
     let seen: Evidence | undefined;
     step(
@@ -64,7 +64,7 @@ export function describeOperation(
   operate: (scenario: Scenario) => Promise<unknown>,
   idleUpdates = 0,
 ): void {
-  demandKnown(`the goal of "${title}"`, goal, GOAL_OPTIONS);
+  assertKnown(`the goal of "${title}"`, goal, GOAL_OPTIONS);
   describe(title, () => {
     let seen: { aftermath: Aftermath; inspection: Inspection } | undefined;
     step(

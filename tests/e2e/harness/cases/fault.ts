@@ -1,5 +1,5 @@
 import { outages, restartsBeforeRemoval } from "../evidence/timeline";
-import { demandKnown } from "../known-options";
+import { assertKnown } from "../known-options";
 import { type Count, causeFault, FAULT_OPTIONS, type Fault, type FaultEvidence, range } from "../operations/fault";
 import { MEASURING } from "../reports/verdicts";
 import type { Scenario } from "../scenario";
@@ -11,7 +11,7 @@ const FAULT_TIMEOUT_MS = 20 * 60_000;
 
 /** Causes a fault, and tests everything that must hold during and after it. `group`: its table in docs/reports/faults.md. */
 export function describeFault(group: string, step: Step, scenario: () => Scenario, fault: Fault): void {
-  demandKnown(`the fault "${fault.fault}"`, fault, FAULT_OPTIONS);
+  assertKnown(`the fault "${fault.fault}"`, fault, FAULT_OPTIONS);
   describe(`${fault.during}: ${fault.fault}`, () => {
     let seen: FaultEvidence | undefined;
     const evidence = () => {

@@ -1,4 +1,4 @@
-import { demandKnown } from "../known-options";
+import { assertKnown } from "../known-options";
 import { SCENARIO_OPTIONS, Scenario, type ScenarioOptions } from "../scenario";
 import { type Step, steps } from "./suite";
 
@@ -14,7 +14,7 @@ export interface Case {
 /** Opens and prepares a scenario before the tests of the surrounding `describe`, and removes it after them. */
 export function onScenario(options: ScenarioOptions, prepare?: (scenario: Scenario) => Promise<unknown>): Case {
   // Already here, so that collecting a file without a cluster finds the mistake.
-  demandKnown("a scenario", options, SCENARIO_OPTIONS);
+  assertKnown("a scenario", options, SCENARIO_OPTIONS);
   let scenario: Scenario | undefined;
   beforeAll(async () => {
     scenario = await Scenario.open(options);

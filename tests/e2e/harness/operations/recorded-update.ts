@@ -1,5 +1,5 @@
 import { type Recorded, recordedBetween, recordsIn } from "../evidence/record";
-import { demandKnown } from "../known-options";
+import { assertKnown } from "../known-options";
 import type { CommandResult } from "../program/command";
 import type { Scenario } from "../scenario";
 import { LOAD_OPTIONS, type Load, type Observed, reportUpdate, underLoad } from "./under-load";
@@ -14,7 +14,7 @@ export async function updateUnderLoad(
   load: Load,
   update: () => Promise<CommandResult> = () => scenario.stack.up({ skipPreview: true }),
 ): Promise<CommandResult & Observed & { recorded: Recorded }> {
-  demandKnown("the load", load, LOAD_OPTIONS);
+  assertKnown("the load", load, LOAD_OPTIONS);
   const { stack } = scenario;
   const before = recordsIn(await stack.exportState());
   const seen = await underLoad(scenario, operation.replaceAll(/\W/g, "-"), load, async () => {

@@ -54,7 +54,7 @@ export class PreviewCheck {
           throw new Error(`the event log of pulumi ${args.join(" ")} has ${runs.length} previews and updates`);
         const steps = runs.pop()!;
         if (isPreview) this.#last = { inputs, steps };
-        else for (const preview of [...earlier, ...runs]) demandSame(preview, steps, entries);
+        else for (const preview of [...earlier, ...runs]) assertSame(preview, steps, entries);
       },
     };
   }
@@ -69,7 +69,7 @@ export class PreviewCheck {
   }
 }
 
-function demandSame(preview: ResourceStep[], update: ResourceStep[], entries: Reported["entries"]): void {
+function assertSame(preview: ResourceStep[], update: ResourceStep[], entries: Reported["entries"]): void {
   const done = entries.flatMap(({ progress }) => (progress?.isDone ? [progress] : []));
   const differences = previewDifferences(preview, update, restartsIn(done));
   if (differences.length === 0) return;

@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { environment, repository } from "../cluster/environment";
-import { demandKnown, type Known } from "../known-options";
+import { assertKnown, type Known } from "../known-options";
 import { INSTALL_MS, pack } from "./archive";
 import { type CommandResult, runCommand, tail, yielding } from "./command";
 import { lockedVersion } from "./locked";
@@ -50,7 +50,7 @@ export class Project {
   ) {}
 
   static async create(options: ProjectOptions): Promise<Project> {
-    demandKnown("a project", options, PROJECT_OPTIONS);
+    assertKnown("a project", options, PROJECT_OPTIONS);
     const { main, program, packageManager, env = {} } = options;
     const folder = mkdtempSync(join(tmpdir(), "pulumi-etcd-project-"));
     mkdirSync(join(folder, "state"));

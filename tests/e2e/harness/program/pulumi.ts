@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync 
 import { join } from "node:path";
 import { parse } from "yaml";
 import { type Environment, repository } from "../cluster/environment";
-import { demandKnown, type Known } from "../known-options";
+import { assertKnown, type Known } from "../known-options";
 import { BackgroundCommand, type CommandResult, runCommand, tail, yielding } from "./command";
 import { PreviewCheck } from "./preview-check";
 import { type Reported, StepLog, withStepLog } from "./step-log";
@@ -146,7 +146,7 @@ export class PulumiStack {
   }
 
   async preview(options: PreviewOptions = {}): Promise<CommandResult & Reported> {
-    demandKnown("a preview", options, PREVIEW_OPTIONS);
+    assertKnown("a preview", options, PREVIEW_OPTIONS);
     const { command, result } = await this.#preview(options);
     if (result.code !== 0) throw new PulumiError(command, result);
     return result;
@@ -180,7 +180,7 @@ export class PulumiStack {
   }
 
   up(options: UpOptions = {}): Promise<CommandResult & Reported> {
-    demandKnown("an update", options, UP_OPTIONS);
+    assertKnown("an update", options, UP_OPTIONS);
     const flags = [
       "--yes",
       "--suppress-progress",

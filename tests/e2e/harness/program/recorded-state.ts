@@ -63,7 +63,7 @@ function clean(value: unknown): unknown {
 }
 
 /** Throws if a text contains a secret, or a name of this machine. */
-export function demandAnonymous(text: string, secrets: SecretValue[], names: string[]): void {
+export function assertAnonymous(text: string, secrets: SecretValue[], names: string[]): void {
   // Certificates contain short names by chance.
   const readable = text.replace(PEM, "");
   const found = [
@@ -79,7 +79,7 @@ function hasWord(text: string, word: string): boolean {
 }
 
 /** Throws if the file exists: fixtures are never overwritten. */
-export function demandNew(file: string): void {
+export function assertNew(file: string): void {
   if (existsSync(file)) throw new Error(`${file} exists: record into another folder`);
 }
 
@@ -90,7 +90,7 @@ export async function recordState(
   kube: Kube | undefined,
   secrets: SecretValue[],
 ): Promise<void> {
-  demandNew(file);
+  assertNew(file);
   const { config } = parse(stack.saveConfig()) as Pick<RecordedState, "config">;
   const { deployment } = JSON.parse(await stack.exportState()) as Exported;
   const state: RecordedState = {
@@ -99,7 +99,7 @@ export async function recordState(
     resources: scrubbed(deployment.resources),
   };
   const text = `${JSON.stringify(state, undefined, 2)}\n`;
-  demandAnonymous(text, secrets, [repository, homedir(), hostname(), ...(kube ? [serverOf(kube)] : [])]);
+  assertAnonymous(text, secrets, [repository, homedir(), hostname(), ...(kube ? [serverOf(kube)] : [])]);
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text);
 }

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { parseHosts } from "../../../../config";
 import type { HostsRequest } from "../../../../rollout";
-import { demandKnown, type Known } from "../../../e2e/harness/known-options";
+import { assertKnown, type Known } from "../../../e2e/harness/known-options";
 import { findEtcd } from "../../../integration/adapters/etcd/etcd-process";
 import { type Leaf, TestAuthority } from "../../../integration/adapters/etcd/tls-material";
 import { HostsCluster } from "../../ssh/cluster";
@@ -51,7 +51,7 @@ export class FaultyHosts extends HostsCluster<Machine> {
   }
 
   requestFor(goal: Goal): HostsRequest {
-    demandKnown("a goal", goal, GOAL_OPTIONS);
+    assertKnown("a goal", goal, GOAL_OPTIONS);
     const { ca, restart, version, stepTimeout = "4m" } = goal;
     const config = {
       ...binaryOf(version),

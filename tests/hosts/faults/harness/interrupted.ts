@@ -1,4 +1,4 @@
-import { demandKnown } from "../../../e2e/harness/known-options";
+import { assertKnown } from "../../../e2e/harness/known-options";
 import type { FaultRun, HostFault } from "./fault";
 import { describeHostFaults } from "./suite";
 
@@ -7,7 +7,7 @@ const MOST_UPDATES = 20;
 
 /** Interrupts an operation after each kind of step, and resumes it, until it is complete. */
 export function describeInterruptions(operation: Pick<HostFault, "during" | "from" | "to">): void {
-  demandKnown("an interrupted operation", operation, { during: true, from: true, to: true });
+  assertKnown("an interrupted operation", operation, { during: true, from: true, to: true });
   const { during, from, to } = operation;
   describeHostFaults([
     {

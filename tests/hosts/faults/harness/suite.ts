@@ -1,4 +1,4 @@
-import { demandKnown } from "../../../e2e/harness/known-options";
+import { assertKnown } from "../../../e2e/harness/known-options";
 import { describeWithMachines } from "../../systemd/machine";
 import { causeFault, FAULT_OPTIONS, type HostFault } from "./fault";
 import { FaultyHosts } from "./hosts";
@@ -10,7 +10,7 @@ const FAULT_TIMEOUT_MS = 15 * 60_000;
  * update without faults comes first. `prepare` changes the machines' disks before they start.
  */
 export function describeHostFaults(faults: HostFault[], prepare: (cluster: FaultyHosts) => void = () => {}): void {
-  for (const fault of faults) demandKnown(`the fault "${fault.fault}"`, fault, FAULT_OPTIONS);
+  for (const fault of faults) assertKnown(`the fault "${fault.fault}"`, fault, FAULT_OPTIONS);
   describeWithMachines("faults on hosts", () => {
     const cluster = new FaultyHosts();
 

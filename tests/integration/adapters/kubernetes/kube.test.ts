@@ -226,7 +226,7 @@ describe("evict", () => {
   test("has a dry run, which fails for a policy and not for a budget", async () => {
     api.on("POST", evictionPath, failure(429, "used up"), failure(403, "no evictions on Fridays"));
     await kube.tryEviction("db", "etcd-0");
-    expect((await errorOf(kube.tryEviction("db", "etcd-0"))).objection.text).toBe("no evictions on Fridays");
+    expect((await errorOf(kube.tryEviction("db", "etcd-0"))).rejection.text).toBe("no evictions on Fridays");
     expect(api.asked("POST", evictionPath).map(({ query }) => query)).toEqual([{ dryRun: "All" }, { dryRun: "All" }]);
   });
 });

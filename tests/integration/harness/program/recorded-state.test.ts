@@ -1,4 +1,4 @@
-import { demandAnonymous, demandNew, scrubbed } from "../../../e2e/harness/program/recorded-state";
+import { assertAnonymous, assertNew, scrubbed } from "../../../e2e/harness/program/recorded-state";
 import { SCRUBBED, SECRET_KEY, SECRET_MARK } from "../../../unit/components/recorded-state";
 
 const key = "-----BEGIN EC PRIVATE KEY-----\nMHcCAQEE\n-----END EC PRIVATE KEY-----\n";
@@ -29,12 +29,12 @@ test("field managers, timestamps and source positions are left out", () => {
 });
 
 describe("a text is refused if it contains", () => {
-  const demand = (text: string, ...names: string[]) => demandAnonymous(text, [], names);
+  const demand = (text: string, ...names: string[]) => assertAnonymous(text, [], names);
 
   test("a secret", () => {
     const secret = { name: "Secret db/s tls.key", bytes: Buffer.from("0123456789abcdef") };
     const text = JSON.stringify({ key: secret.bytes.toString("base64") });
-    expect(() => demandAnonymous(text, [secret], [])).toThrow("Secret db/s tls.key (base64)");
+    expect(() => assertAnonymous(text, [secret], [])).toThrow("Secret db/s tls.key (base64)");
   });
 
   test("a name of the machine, except within a word or a certificate", () => {
@@ -46,6 +46,6 @@ describe("a text is refused if it contains", () => {
 });
 
 test("a fixture is never overwritten", () => {
-  expect(() => demandNew(__filename)).toThrow("exists: record into another folder");
-  expect(() => demandNew(`${__filename}.json`)).not.toThrow();
+  expect(() => assertNew(__filename)).toThrow("exists: record into another folder");
+  expect(() => assertNew(`${__filename}.json`)).not.toThrow();
 });

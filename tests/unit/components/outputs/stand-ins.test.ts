@@ -1,4 +1,4 @@
-import { isBesideMembers, withStandIns } from "../../../../components/arguments/stand-ins";
+import { isBesideMembers, withSampleValues } from "../../../../components/arguments/sample-values";
 import { commonPart, withLastValues } from "../../../../components/arguments/variants";
 import { isDeciding, issuedFor, NOT_KNOWN, parseSpec } from "../../../../config";
 import { schemaOf, schemas } from "../../../../config/input";
@@ -33,7 +33,7 @@ const forMembers = (spec) => [renderWorkload(spec, { stage: finalStage(spec), tr
 
 test.each([...cases])("an unknown %s has stand-ins, which reach neither pods nor certificates", (_, [args, path]) => {
   const { spec } = parseSpec(args);
-  const variants = withStandIns(filled(args, [path], NOT_KNOWN));
+  const variants = withSampleValues(filled(args, [path], NOT_KNOWN));
   expect(variants).toHaveLength(2);
   const [first, second] = variants.map((variant) => variant.spec);
   for (const each of [first, second]) expect(forMembers(each)).toEqual(forMembers(spec));
@@ -50,7 +50,7 @@ test.each([...cases])("an unknown %s has stand-ins, which reach neither pods nor
 
 test.each([{ image: NOT_KNOWN }, { pod: { labels: { a: NOT_KNOWN } } }, { tls: { issuerRef: { name: NOT_KNOWN } } }])(
   "%j has none",
-  (args) => expect(withStandIns({ service: { labels: NOT_KNOWN }, ...args })).toBeUndefined(),
+  (args) => expect(withSampleValues({ service: { labels: NOT_KNOWN }, ...args })).toBeUndefined(),
 );
 
 test("a user does not get the last Secret of the one whose place it takes", () => {

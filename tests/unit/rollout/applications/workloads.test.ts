@@ -1,4 +1,4 @@
-import { findObstacles } from "../../../../rollout/applications/problems";
+import { findApplicationProblems } from "../../../../rollout/applications/problems";
 import { notRolledOut, readApplications } from "../../../../rollout/applications/workloads";
 import { plainSpec, tlsSpec } from "../../../simulation/world";
 
@@ -35,12 +35,12 @@ test.each([
   ["nor ca.crt of its Secret", true, { volumes: [{ secret: { ...SECRET.secret, items: [{ key: "tls.crt" }] } }] }],
   ["uses neither Secret", false, { volumes: [] }],
 ])("an application is reported: %s", async (rule, cutsOff, given) => {
-  const found = await findObstacles(clusterWith(given), specOf());
+  const found = await findApplicationProblems(clusterWith(given), specOf());
   expect(found).toMatchObject([{ problem: { rule: expect.stringContaining(rule) }, cutsOff }]);
 });
 
 test("an application needs no certificate before TLS is added, or while plaintext works", async () => {
-  expect(await findObstacles(clusterWith({ volumes: [] }), plainSpec())).toEqual([]);
+  expect(await findApplicationProblems(clusterWith({ volumes: [] }), plainSpec())).toEqual([]);
   const spec = specOf({ client: { alsoPlaintext: true } });
-  expect(await findObstacles(clusterWith({ volumes: [], spec }), spec)).toEqual([]);
+  expect(await findApplicationProblems(clusterWith({ volumes: [], spec }), spec)).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { certificateName } from "../../../../config";
 import type { CertificateSpec } from "../../../../config/types";
 import type { KubeObject } from "../../../../manifests";
-import { awaitCertificates, checkMaterial, demandCertificates } from "../../../../rollout/certificates/issued";
+import { assertCertificates, awaitCertificates, checkMaterial } from "../../../../rollout/certificates/issued";
 import { Cluster } from "../../../../rollout/cluster/cluster";
 import type { SecretMaterial } from "../../../../rollout/ports";
 import { ownCaSpec, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
@@ -208,7 +208,7 @@ describe("certificates that cert-manager does not issue", () => {
     const scenario = await Scenario.settled(spec);
     change(scenario);
     return scenario.faults
-      .run((ports) => demandCertificates(new Cluster(ports, spec), settled))
+      .run((ports) => assertCertificates(new Cluster(ports, spec), settled))
       .then(
         () => "all exist",
         (error: Error) => error.message,

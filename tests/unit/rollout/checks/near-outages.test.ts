@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../../../config";
-import type { CaTerm, LeafTerm } from "../../../../rollout/checks/horizon";
 import { nearOutages } from "../../../../rollout/checks/near-outages";
+import type { CaTerm, LeafTerm } from "../../../../rollout/checks/trust-expiry";
 import { givenSpec, ownCaSpec, tlsSpec } from "../../../simulation/world/specs";
 
 const NOW = Date.parse("2030-01-01T00:00:00Z");

@@ -1,4 +1,4 @@
-import { claimCluster, demandOwnNamespace, Refusal } from "../../../../rollout";
+import { assertOwnNamespace, claimCluster, Refusal } from "../../../../rollout";
 import { checkOwnership } from "../../../../rollout/checks/ownership";
 import { OWNER, plainSpec, Scenario } from "../../../simulation/world";
 import { override } from "../../../simulation/world/override";
@@ -15,9 +15,9 @@ async function ownedBy(owner: string | undefined) {
   return { scenario, live: { ...live!, annotations: { ...others, ...(owner && { "pulumi-etcd/owner": owner }) } } };
 }
 
-type Claim = Parameters<typeof checkOwnership>[1];
+type OwnerClaim = Parameters<typeof checkOwnership>[1];
 
-test.each<[string, string, Claim, boolean]>([
+test.each<[string, string, OwnerClaim, boolean]>([
   ["our id, after stack and project were renamed", `acme/shop/pets ${ID}`, { owner: `acme/zoo/cats ${ID}` }, true],
   [
     "a stack of the same name with another state",
@@ -105,7 +105,7 @@ describe("before an update does anything else", () => {
     const scenario = new Scenario(spec);
     await scenario.faults.run(async (ports) => {
       const kube = override(ports.kube, { get: async () => live });
-      const demanded = demandOwnNamespace({ ...ports, kube }, spec);
+      const demanded = assertOwnNamespace({ ...ports, kube }, spec);
       if (accepted) await demanded;
       else await expect(demanded).rejects.toThrow(/etcd:createNamespace = true: the namespace data exists already/);
     });

@@ -19,7 +19,7 @@ test("a recovery distrusts only the member that the alarm blames", async () => {
   const cluster = {
     spec: plainSpec(),
     allPods: async () => pods,
-    vitals: async ({ ordinal }) => ({ id: String(ordinal + 1), alarm: "CORRUPT" }),
+    publicStatus: async ({ ordinal }) => ({ id: String(ordinal + 1), alarm: "CORRUPT" }),
     status: async ({ ordinal }) => {
       if (ordinal === 2) throw new Failure("no-answer", "no answer");
       return statusErrors(["memberID:2 alarm:CORRUPT "]);

@@ -1,5 +1,5 @@
 import { parseSpec } from "../../../../config";
-import { vitalsIn } from "../../../../rollout/adapters/etcd/metrics";
+import { publicStatusIn } from "../../../../rollout/adapters/etcd/metrics";
 import { livePod } from "../../../../rollout/adapters/kubernetes/pod";
 import { Cluster, watchingMemberProgress } from "../../../../rollout/cluster";
 import { awaitJob } from "../../../../rollout/operations/snapshot";
@@ -10,7 +10,12 @@ const GI = 1024 ** 3;
 const { spec } = parseSpec({ name: "db", settings: { quota: "6Gi" } });
 
 /** db-0 serves a database of this size, and db-1 is not ready. Each function gets the time in seconds. */
-function clusterWith({ size = 4 * GI, pod = {}, vitals = (_: number): object | undefined => undefined, job = {} }) {
+function clusterWith({
+  size = 4 * GI,
+  pod = {},
+  publicStatus = (_: number): object | undefined => undefined,
+  job = {},
+}) {
   let now = 0;
   const shown: string[] = [];
   const pods = [
@@ -23,7 +28,8 @@ function clusterWith({ size = 4 * GI, pod = {}, vitals = (_: number): object | u
     kube: { pods: async () => pods, list: async () => [{ metadata: {}, status: job }], get: async () => JOB },
     etcd: {
       status: async () => ({ size }),
-      vitals: async () => vitals(now / 1000) ?? Promise.reject(new Failure("no-answer", "connection refused")),
+      publicStatus: async () =>
+        publicStatus(now / 1000) ?? Promise.reject(new Failure("no-answer", "connection refused")),
     },
   };
   const cluster = new Cluster(ports as never, spec);
@@ -41,23 +47,23 @@ test.each([
   ["etcd_server_snapshot_apply_in_progress_total 1", "loads the data that it has received"],
   ["etcd_disk_defrag_inflight 1", "defragments its database"],
 ])("a wait goes on as long as a member reports %s, and shows that", async (metric, doing) => {
-  const vitals = (now: number) => vitalsIn(now < 1000 ? metric : metric.replace(/1$/, "0"), "");
-  const { waitFor, shown } = clusterWith({ vitals });
+  const publicStatus = (now: number) => publicStatusIn(now < 1000 ? metric : metric.replace(/1$/, "0"), "");
+  const { waitFor, shown } = clusterWith({ publicStatus });
   expect(await waitFor(1200)).toBe("done");
   expect([shown[0], shown[98]]).toEqual([`db-1 ${doing} (10 s)`, `db-1 ${doing} (990 s)`]);
   expect(shown.slice(99)).toEqual(Array(13).fill("waiting for it: not yet"));
-  expect(await clusterWith({ vitals }).waitFor(1400)).toBe("DeadlineError: waited 1290 s for it: not yet");
+  expect(await clusterWith({ publicStatus }).waitFor(1400)).toBe("DeadlineError: waited 1290 s for it: not yet");
 });
 
 test("work that never ends fails after two hours", async () => {
-  const { waitFor } = clusterWith({ vitals: () => ({ activity: "receiving" }) });
+  const { waitFor } = clusterWith({ publicStatus: () => ({ activity: "receiving" }) });
   expect(await waitFor(Infinity)).toContain("waited 7200 s");
 });
 
 test.each([
   ["starts on 4 GiB", { pod: { starting: true } }, 4096],
   ["starts on little data", { pod: { starting: true }, size: 1e6 }, 300],
-  ["has read its data", { pod: { starting: true }, vitals: () => ({}) }, 300],
+  ["has read its data", { pod: { starting: true }, publicStatus: () => ({}) }, 300],
   ["does not run", {}, 300],
 ])("a member that %s gets its time", async (_, state, seconds) => {
   expect(await clusterWith(state).waitFor(Infinity)).toContain(`waited ${seconds} s`);

@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { parseHosts } from "../../../../config";
 import { bootstrapText, closedBootstrap, openBootstrap } from "../../../../manifests";
-import { strangersOn } from "../../../../rollout/adapters/hosts/strangers";
+import { foreignFileProblems } from "../../../../rollout/adapters/hosts/foreign-files";
 import { Cluster } from "../../../../rollout/cluster";
 import { installMembers, installPlan } from "../../../../rollout/hosts/install";
-import { readStanding } from "../../../../rollout/hosts/standing";
+import { readPresence } from "../../../../rollout/hosts/presence";
 import { Failure } from "../../../../rollout/ports";
 
 const hosts = [0, 1, 2].map((ordinal) => ({ name: `db-${ordinal}`, address: `10.0.0.${ordinal + 1}` }));
@@ -29,20 +29,20 @@ function installed(config, fields = {}) {
   }));
 }
 
-function standing(facts, vitals = UNFORMED, spec = specOf()) {
+function presence(facts, publicStatus = UNFORMED, spec = specOf()) {
   const ports = {
     hosts: { survey: async () => facts },
     ledger: { read: async () => ({}) },
     members: { pods: async () => facts.map(({ name }, ordinal) => ({ name, ordinal, annotations: {} })) },
     etcd: {
-      vitals: async ({ pod }) =>
-        pod === "db-1" ? (vitals ?? Promise.reject(new Failure("no-answer", "no answer"))) : UNFORMED,
+      publicStatus: async ({ pod }) =>
+        pod === "db-1" ? (publicStatus ?? Promise.reject(new Failure("no-answer", "no answer"))) : UNFORMED,
     },
   };
-  return readStanding(ports, { spec, owner }, undefined);
+  return readPresence(ports, { spec, owner }, undefined);
 }
 
-const refusal = (...args) => standing(...args).then(JSON.stringify, ({ message }) => message);
+const refusal = (...args) => presence(...args).then(JSON.stringify, ({ message }) => message);
 
 describe.each([
   ["name", { name: "bd" }],
@@ -51,19 +51,21 @@ describe.each([
   ["host name", withLast({ name: "bd-2" })],
 ])("a first install with a wrong %s", (_, wrong) => {
   test("starts over if its members show that they never had a leader", async () => {
-    expect(installPlan(await standing(installed(wrong)))).toEqual([
+    expect(installPlan(await presence(installed(wrong)))).toEqual([
       { kind: "start-over", stops: true },
       ...hosts.map(({ name }) => ({ kind: "install", member: name, hasData: false })),
     ]);
   });
 
   test("is installed again if no member has started", async () => {
-    const found = await standing(installed(wrong, { hasData: false, hasDataElsewhere: false }), null);
+    const found = await presence(installed(wrong, { hasData: false, hasDataElsewhere: false }), null);
     expect(found.start).toBe("bootstrap");
   });
 
-  test.each([[null], [{ ...UNFORMED, applied: 4 }]])("is refused if a member reports %j", async (vitals) => {
-    expect(await refusal(installed(wrong), vitals)).toMatch(/nothing proves that db-1 never held a write.*as root on/);
+  test.each([[null], [{ ...UNFORMED, applied: 4 }]])("is refused if a member reports %j", async (publicStatus) => {
+    expect(await refusal(installed(wrong), publicStatus)).toMatch(
+      /nothing proves that db-1 never held a write.*as root on/,
+    );
   });
 
   test("gets no advice to start over once it has run", async () => {
@@ -74,7 +76,7 @@ describe.each([
 });
 
 test("an unchanged config leaves the members alone", async () => {
-  expect(await standing(installed({}))).toMatchObject({ start: "continue" });
+  expect(await presence(installed({}))).toMatchObject({ start: "continue" });
 });
 
 test("a cluster that is to be restored does not start over empty", async () => {
@@ -90,13 +92,13 @@ test("the members stop, and their data is set aside, before any starts again", a
     { get: (reads, name) => reads[name] ?? record(name) },
   );
   const cluster = new Cluster({ hosts: port, members: port, clock: { monotonic: () => 0 } }, specOf());
-  await installMembers(cluster, port, await standing(installed({ name: "bd" })), { owner, writeTls: async () => {} });
+  await installMembers(cluster, port, await presence(installed({ name: "bd" })), { owner, writeTls: async () => {} });
   expect([...calls.slice(0, 2), calls.at(-1)]).toEqual(["retire", ["wipe", true], "start"]);
 });
 
 test("a corrected data folder must not have the files of others", () => {
-  const state = { data: ["pg_wal"], installed: {}, kept: "", strangers: [], place: { dataDir: "/var/lib/ectd" } };
-  expect(strangersOn("db-0", state, specOf().hosts, false)).toMatchObject([{ path: "etcd:dataDir" }]);
+  const state = { data: ["pg_wal"], installed: {}, kept: "", foreignFiles: [], place: { dataDir: "/var/lib/ectd" } };
+  expect(foreignFileProblems("db-0", state, specOf().hosts, false)).toMatchObject([{ path: "etcd:dataDir" }]);
 });
 
 test("the printed command removes the former unit and files, and keeps the data", async () => {

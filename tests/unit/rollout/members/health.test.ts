@@ -1,6 +1,6 @@
 import { statusErrors } from "../../../../rollout/adapters/etcd/status-errors";
 import { Cluster } from "../../../../rollout/cluster/cluster";
-import { readHealth, type Verdict } from "../../../../rollout/members/health";
+import { type ClusterHealth, readHealth } from "../../../../rollout/members/health";
 import type { MemberStatus, Ports } from "../../../../rollout/ports";
 import { plainSpec, Scenario } from "../../../simulation/world";
 import { override } from "../../../simulation/world/override";
@@ -9,7 +9,7 @@ import { override } from "../../../simulation/world/override";
 async function gate(
   broken: (scenario: Scenario) => void = () => {},
   options: { exempt?: string; ports?: (ports: Ports) => Ports } = {},
-): Promise<Verdict> {
+): Promise<ClusterHealth> {
   const spec = plainSpec(3);
   const scenario = await Scenario.settled(spec);
   // Long enough for a few writes.

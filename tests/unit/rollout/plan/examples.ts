@@ -3,7 +3,7 @@ import { prefixRange } from "../../../../rollout/ports";
 
 const each = (kinds: string, fields = {}) => kinds.split(" ").map((kind) => ({ kind, ...fields }));
 const during = (name: string, kinds: string, fields = {}) =>
-  each(kinds, { during: name, member: "db-2", heir: "db-0", ...fields });
+  each(kinds, { during: name, member: "db-2", successor: "db-0", ...fields });
 const rolling = (kinds: string, fields = {}) =>
   during("rolling-restart", kinds, { rolling: { number: 2, of: 2, to: TLS, ...fields } });
 const permissions = [prefixRange(""), prefixRange("/a"), { key: "a", rangeEnd: "" }, { key: "a", rangeEnd: "x" }];

@@ -1,20 +1,20 @@
 import { Cluster } from "../../../../rollout/cluster/cluster";
 import type { Observation } from "../../../../rollout/cluster/observe";
-import { Failure, type LivePod, type Ports, type Vitals } from "../../../../rollout/ports";
+import { Failure, type LivePod, type Ports, type PublicStatus } from "../../../../rollout/ports";
 import { repairProblems } from "../../../../rollout/repair/evidence";
 import { tlsSpec } from "../../../simulation/world";
 
 const spec = tlsSpec(3);
 const MARKED = { annotations: { "pulumi-etcd/peer-scheme": "https" } };
-const up: Vitals = { id: "a", leads: false, version: spec.version, applied: 1 };
+const up: PublicStatus = { id: "a", leads: false, version: spec.version, applied: 1 };
 
 interface Seen {
   /** The claim of db-1; the other claims are right. `undefined`: the claim is gone. */
   claim?: object | undefined;
   pod?: Partial<LivePod>;
-  vitals?: Vitals | "silent";
+  publicStatus?: PublicStatus | "silent";
   /** Of the other members. */
-  others?: Vitals;
+  others?: PublicStatus;
   image?: string;
   forbidden?: boolean;
   hosts?: boolean;
@@ -23,7 +23,7 @@ interface Seen {
 }
 
 function observation(seen: Seen): Observation {
-  const { claim = MARKED, pod = {}, vitals = up, image = spec.image, forbidden = false } = seen;
+  const { claim = MARKED, pod = {}, publicStatus = up, image = spec.image, forbidden = false } = seen;
   const gone = "claim" in seen && seen.claim === undefined;
   const pods = [0, 1, 2].map((ordinal) => ({
     name: `db-${ordinal}`,
@@ -42,10 +42,10 @@ function observation(seen: Seen): Observation {
       ...(seen.hosts && { hosts: { members: [] } }),
     }),
     {
-      vitals: async ({ name }: LivePod) => {
+      publicStatus: async ({ name }: LivePod) => {
         if (name !== "db-1") return seen.others ?? up;
-        if (vitals === "silent") throw new Failure("no-answer", "no connection");
-        return vitals;
+        if (publicStatus === "silent") throw new Failure("no-answer", "no connection");
+        return publicStatus;
       },
     },
   );
@@ -62,13 +62,13 @@ const LOST = { ready: false, exit: "lost-data", trouble: "cannot fetch cluster i
 test("members whose only problem is missing trust are repaired, even if another member has lost its data", async () => {
   expect(await rules({})).toBe("");
   expect(await rules({ pod: LOST, claim: undefined })).toBe("");
-  expect(await rules({ vitals: "silent", pod: { ready: false } })).toBe("");
+  expect(await rules({ publicStatus: "silent", pod: { ready: false } })).toBe("");
 });
 
 test("members are repaired in the middle of a change of etcd's version", async () => {
-  expect(await rules({ vitals: BEFORE })).toBe("");
+  expect(await rules({ publicStatus: BEFORE })).toBe("");
   expect(await rules({ others: BEFORE })).toBe("");
-  expect(await rules({ vitals: BEFORE, others: BEFORE })).toBe("");
+  expect(await rules({ publicStatus: BEFORE, others: BEFORE })).toBe("");
 });
 
 describe("a repair is refused with the reason", () => {
@@ -85,20 +85,20 @@ describe("a repair is refused with the reason", () => {
       { pod: LOST, both: true },
       "db-1: cannot fetch cluster info from peer urls; its data is gone",
     ],
-    ["if an alarm is raised", { vitals: { ...up, alarm: "CORRUPT" } }, "alarm CORRUPT is raised"],
+    ["if an alarm is raised", { publicStatus: { ...up, alarm: "CORRUPT" } }, "alarm CORRUPT is raised"],
     [
       "if a member runs another release",
-      { vitals: { ...up, version: "3.5.30" } },
+      { publicStatus: { ...up, version: "3.5.30" } },
       `db-1 runs etcd 3.5.30 instead of ${spec.version}: set etcd:version back`,
     ],
     [
       "if neither a member nor the template has the release of the spec",
-      { vitals: BEFORE, others: BEFORE, image: "quay.io/coreos/etcd:v3.6.17" },
+      { publicStatus: BEFORE, others: BEFORE, image: "quay.io/coreos/etcd:v3.6.17" },
       `db-1 runs etcd 3.6.17 instead of ${spec.version}: set etcd:version back`,
     ],
     [
       "if a member does not run and somebody has edited its template",
-      { vitals: "silent", pod: { ready: false }, image: "example.org/other:v1" },
+      { publicStatus: "silent", pod: { ready: false }, image: "example.org/other:v1" },
       "db-1 does not run, with the image example.org/other:v1",
     ],
     ["if pods may not be deleted", { forbidden: true }, "may not delete pods"],
@@ -108,10 +108,10 @@ describe("a repair is refused with the reason", () => {
 });
 
 test.each<[string, Seen]>([
-  ["a member that is ready", { vitals: "silent", image: "example.org/other:v1" }],
+  ["a member that is ready", { publicStatus: "silent", image: "example.org/other:v1" }],
   [
     "a member that was created from another template",
-    { vitals: "silent", pod: { ready: false, revision: "r1" }, image: "example.org/other:v1" },
+    { publicStatus: "silent", pod: { ready: false, revision: "r1" }, image: "example.org/other:v1" },
   ],
 ])("an edited template does not forbid the repair of %s", async (_, seen) => expect(await rules(seen)).toBe(""));
 

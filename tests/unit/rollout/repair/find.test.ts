@@ -254,14 +254,14 @@ describe("a repair", () => {
     const { message, restarts } = await ended({
       change: (ports) => {
         const ids = new Map<string, string>();
-        const vitals: Ports["etcd"]["vitals"] = async (address, deadlineMs) => {
+        const publicStatus: Ports["etcd"]["publicStatus"] = async (address, deadlineMs) => {
           const { uid } = (await ports.kube.pods(spec)).find(({ name }) => name === address.pod)!;
-          const found = await ports.etcd.vitals(address, deadlineMs);
+          const found = await ports.etcd.publicStatus(address, deadlineMs);
           const first = ids.get(address.pod) ?? uid;
           ids.set(address.pod, first);
           return first === uid ? found : { ...found, id: "f00" };
         };
-        return { ...ports, etcd: override(ports.etcd, { vitals }) };
+        return { ...ports, etcd: override(ports.etcd, { publicStatus }) };
       },
     });
     expect(message).toMatch(/^db-\d came back as the member f00 instead of \S+: its data is gone\. No further member/);

@@ -7,7 +7,7 @@ const BOTH_URLS = { ...NEW, peerUrls: ["http://db-2", "https://db-2"] };
 const unhealthy = { health: { isHealthy: false, members: [] } };
 const register = { kind: "register-final", member: "db-2" };
 const registerBoth = { kind: "register-both", member: "db-2" };
-const handover = { kind: "move-leader", member: "db-0", heir: "db-1" };
+const handover = { kind: "move-leader", member: "db-0", successor: "db-1" };
 const [DOWN, CUT_OFF] = [{ ready: false }, { peerUrls: ["http://db-2"] }];
 
 test.each([

@@ -54,7 +54,7 @@ describe("a claim of a first install", () => {
   function unformed() {
     const still = Object.assign(new Still(), { leader: undefined });
     for (const { ordinal, name } of still.pods)
-      still.edit(ordinal, { ready: false, createdAt: BORN }).vitals[name] = { applied: 3, revision: 1 };
+      still.edit(ordinal, { ready: false, createdAt: BORN }).publicStatus[name] = { applied: 3, revision: 1 };
     return still;
   }
 
@@ -80,7 +80,7 @@ describe("a claim of a first install", () => {
       ({ claims }) => Object.assign(claims[0].metadata.annotations, { [PEER_SCHEME]: "http" }),
     ],
     ["has a member that does not answer", (still) => still.silence("db-0")],
-    ["has a member that has not read its log", (still) => Object.assign(still.vitals["db-0"], { applied: 0 })],
+    ["has a member that has not read its log", (still) => Object.assign(still.publicStatus["db-0"], { applied: 0 })],
     ["has a member that crashes", (still) => still.crash(0).edit(0, { exit: "other" })],
     ["has had an earlier pod", (still) => still.crash(0).edit(0, { createdAt: BORN + 6000 })],
     ["has a pod that is ending", (still) => still.edit(0, { terminating: true })],
@@ -102,7 +102,7 @@ describe("a claim of a first install", () => {
     "stays if another member shows %j",
     async (sign) => {
       const still = unformed().edit(1, sign);
-      Object.assign(still.vitals["db-1"], sign);
+      Object.assign(still.publicStatus["db-1"], sign);
       await keeps(still, "never-written", "ETCD_CHANGED_EXTERNALLY the members have formed a cluster");
     },
   );

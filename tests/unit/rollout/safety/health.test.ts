@@ -116,7 +116,7 @@ test("a voter may catch up between two questions", async () => {
 
 test("the alarm CORRUPT is found although no pod is ready", async () => {
   const still = new Still().breakSidecar(0, 1, 2);
-  still.vitals["db-0"] = { alarm: "CORRUPT" };
+  still.publicStatus["db-0"] = { alarm: "CORRUPT" };
   still.status["db-0"] = alarmed("CORRUPT");
   expect(await readHealth(still.cluster)).toMatchObject({
     isHealthy: false,

@@ -25,7 +25,7 @@ export class Still {
   eviction = "evicted";
   /** By name: what a member answers differently. `null`: it does not answer this question. */
   status = {};
-  vitals = {};
+  publicStatus = {};
   /** The members that cannot forward renewals. */
   stalled = [];
   /** Called before each call. */
@@ -84,7 +84,7 @@ export class Still {
   }
 
   silence(name) {
-    this.status[name] = this.vitals[name] = null;
+    this.status[name] = this.publicStatus[name] = null;
     return this;
   }
 
@@ -154,11 +154,11 @@ export class Still {
     const usual = { term: 2n, raftIndex: 9n, appliedIndex: 9n, alarms: [], errors: [], version: "3.7.3" };
     return {
       status: ({ pod }) => ({ ...usual, leader: this.leader ? `id-${this.leader}` : "0", ...own(this.status, pod) }),
-      vitals: ({ pod }) => ({
+      publicStatus: ({ pod }) => ({
         leads: pod === this.leader,
         hasLeader: !!this.leader,
         applied: 9,
-        ...own(this.vitals, pod),
+        ...own(this.publicStatus, pod),
       }),
       memberList: ({ pod }) => own(this.status, pod) && this.members,
       alarms: () => this.alarms,

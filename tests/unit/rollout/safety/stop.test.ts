@@ -76,7 +76,7 @@ describe("a member beside a failing sidecar", () => {
 
   test("is not taken for one that is down, even if its metrics do not answer", async () => {
     const still = new Still().breakSidecar(2).crash(1);
-    still.vitals["db-2"] = null;
+    still.publicStatus["db-2"] = null;
     await keeps(still, stop(still, "rollback"), "db-1: is not ready");
   });
 
@@ -123,7 +123,7 @@ describe("a member that runs without a leader", () => {
     ["no member has one", () => {}],
     [
       "the others have one without it",
-      (still) => Object.assign(still, { leader: "db-0", vitals: { "db-2": { hasLeader: false } } }),
+      (still) => Object.assign(still, { leader: "db-0", publicStatus: { "db-2": { hasLeader: false } } }),
     ],
     ["a minority is silent", (still) => still.silence("db-0")],
     ["the others have no process", (still) => still.crash(0).crash(1)],
@@ -137,7 +137,7 @@ describe("a member that runs without a leader", () => {
     const still = leaderless(5).silence("db-0").silence("db-1").silence("db-3");
     const more = await watched(still);
     await keeps(still, stop(still, "cut-off", 2, more), "db-0, db-1, db-3 do not answer, and may have a quorum");
-    still.vitals["db-4"] = { hasLeader: true };
+    still.publicStatus["db-4"] = { hasLeader: true };
     await stops(still, "cut-off", 2, more);
   });
 
@@ -145,7 +145,7 @@ describe("a member that runs without a leader", () => {
     const still = leaderless().withOld(3).silence("old-0").silence("old-1").silence("old-2").silence("db-0");
     const more = await watched(still);
     await keeps(still, stop(still, "cut-off", 2, more), "may have a quorum");
-    delete still.vitals["db-0"];
+    delete still.publicStatus["db-0"];
     await stops(still, "cut-off", 2, more);
   });
 
@@ -171,12 +171,12 @@ describe("a member that runs without a leader", () => {
     ["loads a snapshot", { activity: "loading" }],
     ["does not report its leader", { hasLeader: undefined }],
     ["is silent", null],
-  ])("keeps running if it %s, and the time starts again", async (_, vitals) => {
+  ])("keeps running if it %s, and the time starts again", async (_, publicStatus) => {
     const still = leaderless().edit(2, { ready: false });
     const more = await watched(still);
-    still.vitals["db-2"] = vitals;
+    still.publicStatus["db-2"] = publicStatus;
     await keeps(still, stop(still, "cut-off", 2, more), UNPROVEN);
-    delete still.vitals["db-2"];
+    delete still.publicStatus["db-2"];
     await keeps(still, stop(still, "cut-off", 2, more), UNPROVEN);
   });
 

@@ -1,7 +1,7 @@
 import { describeProblem, parseSpec } from "../../../../config";
 import { Cluster } from "../../../../rollout";
 import { KubeError } from "../../../../rollout/adapters/kubernetes/error";
-import { findHindrances } from "../../../../rollout/scheduling";
+import { findRestartProblems } from "../../../../rollout/scheduling";
 
 export const HOST = "kubernetes.io/hostname";
 export const ZONE = "topology.kubernetes.io/zone";
@@ -72,7 +72,12 @@ export async function ask({
     isEvicted: true,
     ...stop,
   }));
-  const { problems, warnings } = await findHindrances(cluster, stops, { metadata: { labels }, spec: next }, isPreview);
+  const { problems, warnings } = await findRestartProblems(
+    cluster,
+    stops,
+    { metadata: { labels }, spec: next },
+    isPreview,
+  );
   return { refusal: problems.map(describeProblem).join("\n"), warnings, asked };
 }
 

@@ -16,12 +16,12 @@ test("the preview shows every step, and the update does them in this order", asy
   const scenario = await filled(1500);
   const leader = leaderOf(scenario);
   const followers = ["db-2", "db-1", "db-0"].filter((name) => name !== leader);
-  const heir = followers.at(-1);
+  const successor = followers.at(-1);
   const { planned, recorded, preview: shown } = await scenario.once(asked({ defragment: "1" }));
   expect(planned).toEqual([
     "maintenance: compact the history, except the last 1000 revisions",
     ...followers.map((name) => `maintenance: defragment ${name}`),
-    `maintenance: move leadership from ${leader} to ${heir}`,
+    `maintenance: move leadership from ${leader} to ${successor}`,
     `maintenance: defragment ${leader}`,
   ]);
   expect(recorded).toEqual(planned);

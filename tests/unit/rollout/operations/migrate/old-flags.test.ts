@@ -1,6 +1,6 @@
+import { chartWarnings } from "../../../../../rollout/operations/migrate/notes";
 import { oldFlag, secretAt } from "../../../../../rollout/operations/migrate/old-flags";
 import { oldSettings } from "../../../../../rollout/operations/migrate/old-settings";
-import { chartWarnings } from "../../../../../rollout/operations/migrate/remarks";
 import { plainSpec } from "../../../../simulation/world";
 
 const MAPS = { first: { ETCD_SNAPSHOT_COUNT: "1", count: "2" }, second: { SNAPSHOT_COUNT: "3" }, other: {} };

@@ -2,8 +2,8 @@ import "../../../../simulation/world/quick";
 import { describeProblem } from "../../../../../config";
 import { Cluster } from "../../../../../rollout/cluster";
 import { followProblems, joinProblems } from "../../../../../rollout/operations/migrate/migration";
+import { oldMembersCause } from "../../../../../rollout/operations/migrate/notes";
 import { oldMembers } from "../../../../../rollout/operations/migrate/old-members";
-import { oldMembersCause } from "../../../../../rollout/operations/migrate/remarks";
 import { plainSpec, Scenario, tlsSpec } from "../../../../simulation/world";
 import { override } from "../../../../simulation/world/override";
 

@@ -14,7 +14,10 @@ function alarm(id: string, times: number = 1): Wrap {
   return ({ kube, etcd }) => ({
     kube: { pods: async (spec) => (await kube.pods(spec)).map((pod) => ({ ...pod, ready: pod.ready && left === 0 })) },
     etcd: {
-      vitals: async (...args) => ({ ...(await etcd.vitals(...args)), ...(left > 0 && { alarm: "CORRUPT" }) }),
+      publicStatus: async (...args) => ({
+        ...(await etcd.publicStatus(...args)),
+        ...(left > 0 && { alarm: "CORRUPT" }),
+      }),
       status: async (...args) => ({ ...(await etcd.status(...args)), ...(left > 0 && statusErrors(errors)) }),
       disarm: async () => {
         left -= 1;

@@ -1,6 +1,6 @@
 import { describeProblem, parseHosts } from "../../../../../config";
 import { Cluster } from "../../../../../rollout/cluster";
-import { HostSeat } from "../../../../../rollout/operations/replace/host-seat";
+import { HostSlot } from "../../../../../rollout/operations/replace/host-slot";
 import { membershipProblem, silentProblem } from "../../../../../rollout/operations/replace/replacement-problems";
 
 const hosts = [0, 1, 2].map((ordinal) => ({ name: `db-${ordinal}`, address: `10.0.0.${ordinal + 1}` }));
@@ -17,8 +17,8 @@ test("the problems of a new host are told as those of its entry, not of a replac
 
 test("a member that has moved is stale, and is looked for on its former machine", async () => {
   const formerPod = async ({ name }) => ({ name: `${name}@former` });
-  const seat = new HostSeat(clusterOf(specOf(), { hosts: { formerPod } }), { token: "db-1" });
-  expect(await seat.isStale({ peerUrls: ["http://10.9.9.9:2380"] })).toBe(true);
-  expect(await seat.formerPod([{ name: "db-0", ready: true }, { name: "db-1" }])).toEqual({ name: "db-1@former" });
-  expect(await seat.formerPod([{ name: "db-1", ready: true }])).toEqual({ name: "db-1", ready: true });
+  const slot = new HostSlot(clusterOf(specOf(), { hosts: { formerPod } }), { token: "db-1" });
+  expect(await slot.isStale({ peerUrls: ["http://10.9.9.9:2380"] })).toBe(true);
+  expect(await slot.formerPod([{ name: "db-0", ready: true }, { name: "db-1" }])).toEqual({ name: "db-1@former" });
+  expect(await slot.formerPod([{ name: "db-1", ready: true }])).toEqual({ name: "db-1", ready: true });
 });

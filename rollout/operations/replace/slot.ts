@@ -5,7 +5,7 @@ import type { LivePod, LiveWorkload, Member } from "../../ports";
 import type { ReplacementState } from "./replacement-steps";
 
 /** The place of one member during its replacement: a pod with its volume, or a host. */
-export interface Seat {
+export interface MemberSlot {
   readonly isBehindService?: boolean;
   /** What the record of a new replacement needs of the former member's volume. */
   describe(observation: Observation): Promise<Pick<Replacement, "formerClaim" | "storage" | "proof">>;

@@ -3,7 +3,7 @@ import type { LiveWorkload } from "../../ports";
 import { oldSettings } from "./old-settings";
 
 /** What a preview says of the other StatefulSet as long as its members are in the cluster. */
-export async function oldSetRemarks(cluster: KubeCluster): Promise<{ notes: string[]; warnings: string[] }> {
+export async function oldStatefulSetNotes(cluster: KubeCluster): Promise<{ notes: string[]; warnings: string[] }> {
   const old = await oldWorkload(cluster.ports.kube, cluster.spec);
   if (!old) return { notes: [], warnings: [] };
   const { notes, warnings } = await oldSettings(cluster, old);

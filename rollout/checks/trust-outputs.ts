@@ -25,7 +25,7 @@ import {
   subjectsBeyond,
   withTrusted,
 } from "../x509";
-import { type CaTerm, holdsUntil, type LeafTerm, trustLines } from "./horizon";
+import { type CaTerm, holdsUntil, type LeafTerm, trustLines } from "./trust-expiry";
 
 /** How long the trust between members and clients holds without an update, for the stack's outputs. */
 export interface TrustOutputs {

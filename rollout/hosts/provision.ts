@@ -17,7 +17,7 @@ import { renderStage } from "../restarts";
 import { chainsTo } from "../x509";
 import type { HostsWork } from "./actions";
 import { closeHosts, hostsToClose } from "./bootstrap";
-import { foldersOf, keepersOf, writeFirstTls } from "./tls";
+import { foldersOf, hostsThatKeep, writeFirstTls } from "./tls";
 
 /**
  * Gives their files to the hosts on which members are about to start, and tells all hosts of the new list. It starts and
@@ -25,12 +25,12 @@ import { foldersOf, keepersOf, writeFirstTls } from "./tls";
  */
 export const installFiles: Action<HostsWork> = {
   readOnly: "skip",
-  problems: (planning, work) => equipProblems(planning, work),
+  problems: (planning, work) => provisionProblems(planning, work),
   plan: async () => ({}),
 
   async run(running, work) {
-    refuse(await equipProblems(running, work));
-    const { cluster, request, standing } = work;
+    refuse(await provisionProblems(running, work));
+    const { cluster, request, presence } = work;
     const { observation } = await running.look();
     const changed = Object.values(hostChanges(running.previous, cluster.spec)).flat();
     const { due, ledger } = running.review;
@@ -41,20 +41,20 @@ export const installFiles: Action<HostsWork> = {
     await changeLedger(cluster, (stored) => withUnsettled(stored, changed));
     const { spec, ports } = cluster;
     const stopsAll = ledger.restoring !== undefined || dueSource({ due }) !== undefined;
-    const isBare = standing.start === "restore" || (stopsAll && (await hasLostTls(observation, cluster)));
+    const isBare = presence.start === "restore" || (stopsAll && (await hasLostTls(observation, cluster)));
     const { stage, ...tls } = await (isBare ? firstTemplate(work) : presentTemplate(observation, work));
     await ports.members.setTemplate(renderStage({ spec, owner: request.owner, ...tls }, stage, true));
-    await closeHosts(ports.hosts, spec, hostsToClose(spec, standing.facts, true));
+    await closeHosts(ports.hosts, spec, hostsToClose(spec, presence.facts, true));
   },
 };
 
 /** The hosts whose files may be missing, or be those of an earlier member. */
-export function needyHosts({ cluster, standing }: HostsWork, { members }: Observation): string[] {
-  const isNeedy = ({ name, hasData, hasTemplate, place }: HostFacts, ordinal: number): boolean => {
+export function hostsMissingFiles({ cluster, presence }: HostsWork, { members }: Observation): string[] {
+  const isMissingFiles = ({ name, hasData, hasTemplate, place }: HostFacts, ordinal: number): boolean => {
     const isMember = members?.some((member) => member.name === name) ?? true;
     return !isMember || !hasData || !hasTemplate || place.address !== cluster.spec.hosts!.members[ordinal]!.address;
   };
-  return standing.facts.filter(isNeedy).map(({ name }) => name);
+  return presence.facts.filter(isMissingFiles).map(({ name }) => name);
 }
 
 /** Whether the config and the member list disagree on a host. */
@@ -94,7 +94,7 @@ async function presentTemplate(observation: Observation, work: HostsWork): Promi
     const material = handed && isTrustedByAll(handed, trusted) ? handed : await cluster.secret(folder);
     if (material)
       await cluster.ports.certificates.writeLeafOn(
-        needyHosts(work, observation).filter((name) => !keepersOf(request, folder).includes(name)),
+        hostsMissingFiles(work, observation).filter((name) => !hostsThatKeep(request, folder).includes(name)),
         {
           secretName: folder,
           madeFor: folder,
@@ -119,7 +119,7 @@ function isTrustedByAll({ certificate }: { certificate: string }, bundles: strin
   return bundles.length > 0 && bundles.every((bundle) => chainsTo(certificate, bundle));
 }
 
-async function equipProblems(update: Update, work: HostsWork): Promise<CodedProblem[]> {
+async function provisionProblems(update: Update, work: HostsWork): Promise<CodedProblem[]> {
   const { observation } = await update.live();
   const outdated = outdatedHosts(update, observation, work);
   const ofTls = outdated.length > 0 ? outdated : await untrustedLeaves(update, observation, work);
@@ -137,7 +137,7 @@ function outdatedHosts(
     members?.some((member) => isRegisteredAt(member, host)) ??
     review.ledger.unsettled?.some((each) => isSamePlace(each, host));
   const coming = [...added, ...moved].filter((host) => !mayHaveJoined(host)).map(({ name }) => name);
-  const withData = pods.filter((pod) => work.standing.facts.some(({ name, hasData }) => name === pod.name && hasData));
+  const withData = pods.filter((pod) => work.presence.facts.some(({ name, hasData }) => name === pod.name && hasData));
   const tlsOf = ({ annotations }: LivePod): string =>
     JSON.stringify([stageOf(annotations), annotations[TRUST_REVISION]]);
   const present = withData.filter(({ name }) => !coming.includes(name)).map(tlsOf);
@@ -182,9 +182,9 @@ function* unaskedMoves(
 /** Only the certificates of this update have the new addresses. */
 async function untrustedLeaves(update: Update, observation: Observation, work: HostsWork): Promise<CodedProblem[]> {
   const { workload, liveTls } = observation;
-  const { cluster, request, standing, isEarly } = work;
+  const { cluster, request, presence, isEarly } = work;
   const { added, moved } = hostChanges(update.previous, cluster.spec);
-  if (isEarly || standing.start === "restore" || !workload || !liveTls || added.length + moved.length === 0) return [];
+  if (isEarly || presence.start === "restore" || !workload || !liveTls || added.length + moved.length === 0) return [];
   const trusted = await trustedNow(cluster, observation);
   if (Object.values(request.leaves).every((leaf) => isTrustedByAll(leaf, trusted))) return [];
   const rule = "cannot get new addresses together with another CA: the members would refuse the new ones";

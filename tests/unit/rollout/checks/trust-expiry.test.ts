@@ -5,7 +5,7 @@ import {
   type LeafTerm,
   trustExpiryNote,
   trustLines,
-} from "../../../../rollout/checks/horizon";
+} from "../../../../rollout/checks/trust-expiry";
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;

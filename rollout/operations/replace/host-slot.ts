@@ -6,10 +6,10 @@ import { deleteData } from "../../data";
 import { type Members, notJoined, tryStop } from "../../members";
 import type { HostFacts, LivePod, Member } from "../../ports";
 import type { ReplacementState } from "./replacement-steps";
-import type { Seat } from "./seat";
+import type { MemberSlot } from "./slot";
 
 /** A host, which has the member's files by now. Its service exists only while a member may run there. */
-export class HostSeat implements Seat {
+export class HostSlot implements MemberSlot {
   private readonly name: string;
   private readonly ordinal: number;
 
@@ -21,7 +21,7 @@ export class HostSeat implements Seat {
     this.ordinal = namedOrdinal(cluster.spec, replacement);
   }
 
-  async describe(): ReturnType<Seat["describe"]> {
+  async describe(): ReturnType<MemberSlot["describe"]> {
     return {};
   }
 
@@ -66,8 +66,8 @@ export class HostSeat implements Seat {
     const wanted = joiningBootstrap(spec, this.ordinal, members);
     if (isInstalled && bootstrapIn(bootstrap)?.ETCD_INITIAL_CLUSTER === wanted.ETCD_INITIAL_CLUSTER)
       return notJoined(pods.find(({ name }) => name === this.name));
-    const obstacle = await tryStop(this.cluster, { reason: "learner", units: [this.name] });
-    if (obstacle) return obstacle;
+    const problem = await tryStop(this.cluster, { reason: "learner", units: [this.name] });
+    if (problem) return problem;
     await ports.hosts.writeBootstrap([this.name], wanted);
     await ports.hosts.start([this.name]);
     return notJoined(undefined);

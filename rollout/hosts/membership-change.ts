@@ -4,8 +4,8 @@ import { lowerQuotaProblems } from "../checks";
 import { type HostsCluster, refuse } from "../cluster";
 import type { PlanStep } from "../plan";
 import { EARLY_STEP, type HostsWork, handOverLeaves, UNFINISHED } from "./actions";
-import { needyHosts } from "./equip";
-import type { Standing } from "./standing";
+import type { ClusterPresence } from "./presence";
+import { hostsMissingFiles } from "./provision";
 
 /** Kinds of steps after which the members are as before. */
 const HARMLESS: PlanStep["kind"][] = ["adopt", "decline", "uninstall"];
@@ -14,7 +14,10 @@ const HARMLESS: PlanStep["kind"][] = ["adopt", "decline", "uninstall"];
  * Ends a preview in which members come or go, because the other actions would plan from members that do not exist yet.
  * Returns what the update is called, or undefined if the preview goes on.
  */
-export async function endAfterGathering(planning: Planning, work: HostsWork): Promise<OperationKind | undefined> {
+export async function endAfterMembershipChange(
+  planning: Planning,
+  work: HostsWork,
+): Promise<OperationKind | undefined> {
   const { parts, previous, request } = planning;
   if (parts.every(({ steps = [] }) => steps.every(({ kind }) => HARMLESS.includes(kind)))) return undefined;
   const kind = parts.find((part) => part.kind && part.kind !== "none")?.kind ?? "restore";
@@ -22,8 +25,8 @@ export async function endAfterGathering(planning: Planning, work: HostsWork): Pr
   const { observation } = await planning.live();
   if (observation.members) refuse(await lowerQuotaProblems(observation, request.spec));
   if (work.isEarly) planning.add({ steps: [EARLY_STEP] });
-  else if (work.standing.start !== "restore")
-    await planning.do(handOverLeaves, { ...work, equipped: needyHosts(work, observation) });
+  else if (work.presence.start !== "restore")
+    await planning.do(handOverLeaves, { ...work, provisioned: hostsMissingFiles(work, observation) });
   // An early preview does not know the CAs.
   const known = changes.filter(({ path }) => !(work.isEarly && path.startsWith("tls.trustedCAs")));
   if (templateChanged || known.some(({ path }) => /^(tls|version|maintenance)\b/.test(path)))
@@ -32,8 +35,11 @@ export async function endAfterGathering(planning: Planning, work: HostsWork): Pr
 }
 
 /** The standing from which an update goes on. */
-export async function afterGathering(cluster: HostsCluster, standing: Standing): Promise<Standing> {
-  if (standing.start !== "continue" && standing.start !== "restore") return standing;
+export async function afterMembershipChange(
+  cluster: HostsCluster,
+  presence: ClusterPresence,
+): Promise<ClusterPresence> {
+  if (presence.start !== "continue" && presence.start !== "restore") return presence;
   const facts = await cluster.retry("the hosts to answer", () => cluster.ports.hosts.survey());
-  return { ...standing, facts, start: "continue", isKnown: standing.isKnown || standing.start === "restore" };
+  return { ...presence, facts, start: "continue", isKnown: presence.isKnown || presence.start === "restore" };
 }

@@ -23,7 +23,7 @@ export async function leaveMigration(ports: KubePorts, spec: EtcdSpec, holder: s
 }
 
 /** As `leaveMigration`, and deletes the workload, which Pulumi does not know after an interrupted first update. */
-export async function giveUpMigration(ports: KubePorts, spec: EtcdSpec, holder: string): Promise<void> {
+export async function abortMigration(ports: KubePorts, spec: EtcdSpec, holder: string): Promise<void> {
   await leaveMigration(ports, spec, holder);
   const cluster = new Cluster(ports, spec);
   const workload = await cluster.workload();

@@ -1,15 +1,15 @@
 import { type CheckName, describeProblem } from "../../config";
 import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
 import { type LivePod, type LiveWorkload, tolerate } from "../ports";
-import { type Answer, admissionHindrances, dryRunPod } from "./admission";
+import { type Answer, admissionProblems, dryRunPod } from "./admission";
 import { judgeSpace, startSpaceProblem } from "./disk-space";
 import { budgetProblems, readBudgets, refusedEviction } from "./eviction";
 import { memberPod, withOrdinal } from "./member-pod";
 import { missingObjects } from "./missing-objects";
 import { judge, skips } from "./named-checks";
 import { UNREAD } from "./nodes";
-import { placementHindrances, type Replacement, readOwnNodes } from "./placement";
-import type { Hindrances, PodFields, PodObject, PodTemplate, Stop } from "./pod";
+import { type Replacement, readOwnNodes, schedulingProblems } from "./placement";
+import type { PodFields, PodObject, PodTemplate, RestartProblems, Stop } from "./pod";
 import { readQuotas } from "./quotas";
 import { memberReferences } from "./references";
 import { withAdditionsOf } from "./requests";
@@ -18,15 +18,15 @@ import { withAdditionsOf } from "./requests";
  * Asks Kubernetes whether it would let these members stop, and start again with `next`. A member that is down already has
  * nothing to lose, and its restart may be the cure.
  */
-export async function findHindrances(
+export async function findRestartProblems(
   cluster: KubeCluster,
   all: Stop[],
   next: PodTemplate,
   isPreview: boolean,
-): Promise<Required<Hindrances>> {
+): Promise<Required<RestartProblems>> {
   const { spec } = cluster;
   const stops = all.filter(({ pod }) => isServing(pod));
-  const ask = askerFor(cluster, isPreview);
+  const ask = checkRunnerFor(cluster, isPreview);
   if (stops.length === 0) return { problems: [], warnings: [] };
   const evicted = stops.find(({ isEvicted }) => isEvicted)?.pod.name;
   const coming = stops.map(({ pod }) => withOrdinal(spec, next, pod.ordinal));
@@ -51,16 +51,16 @@ export async function findHindrances(
   });
   if (replacements.length === 0) return { problems: [], warnings: [] };
   // A policy may treat each ordinal differently. Mostly it does not, so one refusal is enough.
-  const admissions: Hindrances[] = replacements.map(({ answer, present, next }) =>
-    answer ? admissionHindrances(spec, { answer, quotas, present: present.spec, next: next.spec, isPreview }) : {},
+  const admissions: RestartProblems[] = replacements.map(({ answer, present, next }) =>
+    answer ? admissionProblems(spec, { answer, quotas, present: present.spec, next: next.spec, isPreview }) : {},
   );
   // A budget may select a single member. Mostly it selects all, so one refusal is enough.
   const blocked = replacements.flatMap((each) =>
     each.isEvicted ? budgetProblems(cluster, budgets, each.present) : [],
   );
-  const found: Hindrances[] = [
+  const found: RestartProblems[] = [
     admissions.find(({ problems }) => problems?.length) ?? admissions.find(({ warnings }) => warnings?.length) ?? {},
-    judge(spec, "nodes", (await ask("nodes", () => placementHindrances(cluster, replacements, ownNodes))) ?? {}),
+    judge(spec, "nodes", (await ask("nodes", () => schedulingProblems(cluster, replacements, ownNodes))) ?? {}),
     judge(spec, "eviction", { problems: [...blocked.slice(0, 1), ...refused] }),
   ];
   return {
@@ -69,10 +69,10 @@ export async function findHindrances(
   };
 }
 
-type Asker = <T>(check: CheckName, read: () => Promise<T>) => Promise<T | undefined>;
+type CheckRunner = <T>(check: CheckName, read: () => Promise<T>) => Promise<T | undefined>;
 
 /** A skipped check is asked only for the warning of a preview, which is not worth a failure. */
-function askerFor({ spec }: KubeCluster, isPreview: boolean): Asker {
+function checkRunnerFor({ spec }: KubeCluster, isPreview: boolean): CheckRunner {
   return async (check, read) => {
     if (!skips(spec, check)) return read();
     return isPreview ? read().catch(tolerate(...UNREAD)) : undefined;
@@ -100,11 +100,11 @@ export async function whyNotStop(
   workload: LiveWorkload,
   isEvicted = true,
 ): Promise<string | undefined> {
-  const [lack, hindrance] = await Promise.all([
+  const [lack, restartProblem] = await Promise.all([
     skips(cluster.spec, "diskSpace") ? undefined : startSpaceProblem(cluster, pod),
     isOnKubernetes(cluster) ? whyNoNextPod(cluster, pod, workload, isEvicted) : undefined,
   ]);
-  return hindrance ?? (lack && describeProblem(judgeSpace(cluster.spec, [lack]).problems[0]!));
+  return restartProblem ?? (lack && describeProblem(judgeSpace(cluster.spec, [lack]).problems[0]!));
 }
 
 async function whyNoNextPod(
@@ -118,7 +118,7 @@ async function whyNoNextPod(
   // The dry run of the whole pod tells whether the others exist.
   const mounted = memberReferences(cluster.spec).filter(({ keys }) => keys);
   const [{ problems }, absent] = await Promise.all([
-    findHindrances(cluster, [stop], memberPod(cluster.spec, template, workload), false),
+    findRestartProblems(cluster, [stop], memberPod(cluster.spec, template, workload), false),
     missingObjects(cluster, isServing(pod) && !skips(cluster.spec, "objects") ? mounted : []),
   ]);
   const [missing] = judge(cluster.spec, "objects", { problems: absent }).problems;

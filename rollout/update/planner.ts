@@ -22,7 +22,7 @@ interface Entry extends PlannedPart {
 }
 
 /** The preview: plans each action on the state that the plan so far leaves, and changes nothing. */
-export class Rehearsal implements Planning {
+export class Planner implements Planning {
   readonly parts: Entry[] = [];
   review = NO_REQUESTS;
   private readonly reviewed: RequestKind[] = [];

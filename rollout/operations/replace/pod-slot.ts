@@ -24,13 +24,13 @@ import { letJoin, type Members, tryStop } from "../../members";
 import type { LivePod, LiveWorkload } from "../../ports";
 import { dropReplacement, proveReplacement, recordReplacement } from "./replacement-proof";
 import type { ReplacementState } from "./replacement-steps";
-import type { Seat } from "./seat";
+import type { MemberSlot } from "./slot";
 
 /** The controller makes its own claim after each failure, which begins a step with a new deadline. */
 const MOST_LOST_CLAIMS = 10;
 
 /** A pod, and its PersistentVolumeClaim. */
-export class PodSeat implements Seat {
+export class PodSlot implements MemberSlot {
   readonly isBehindService = true;
   private readonly ordinal: number;
   /** Why the last claim could not be made, until the one in its place is deleted. */
@@ -44,7 +44,7 @@ export class PodSeat implements Seat {
     this.ordinal = namedOrdinal(cluster.spec, replacement);
   }
 
-  async describe({ workload, pods }: Observation): ReturnType<Seat["describe"]> {
+  async describe({ workload, pods }: Observation): ReturnType<MemberSlot["describe"]> {
     const claim = await readClaim(this.cluster, this.ordinal);
     // A member without data has nothing to lose, and its repair must not depend on room for a further volume.
     const isEmpty = !claim || claim.status?.phase === "Pending" || hasNoData(this.podIn(pods));
@@ -88,10 +88,10 @@ export class PodSeat implements Seat {
       );
     this.refusal = undefined;
     const pod = this.podIn(pods);
-    const obstacle =
+    const problem =
       (await deleteVolume(this.cluster, this.ordinal, this.replacement)) ??
       (pod && !pod.terminating && (await tryStop(this.cluster, { reason: "removed", pod })));
-    if (obstacle) return obstacle;
+    if (problem) return problem;
     const waiting = `PersistentVolumeClaim ${claimName(spec, this.ordinal)} is still there`;
     if (!pod?.terminating || !pod.node) return waiting;
     return `${waiting}, because its pod has not ended. If the node is gone for good: \`kubectl delete node ${pod.node}\``;

@@ -49,7 +49,7 @@ interface Loaded {
 }
 
 /** The event that ends the trust between running members if no update runs. */
-export interface Horizon {
+export interface TrustExpiry {
   at: number;
   alias: LeafAlias;
   cause: "ends" | "caEnds" | "untrusted" | "unseen" | "rekeyed";
@@ -61,14 +61,19 @@ export interface Horizon {
  * The earliest event that ends the trust between members and clients if no update runs: a leaf or its CA expires, or
  * cert-manager renews a leaf with a CA that members do not trust. `undefined` if there is no such event.
  */
-export function holdsUntil(leaves: LeafTerm[]): Horizon | undefined {
-  return leaves.flatMap(horizonsOf).sort((a, b) => a.at - b.at)[0];
+export function holdsUntil(leaves: LeafTerm[]): TrustExpiry | undefined {
+  return leaves.flatMap(expiriesOf).sort((a, b) => a.at - b.at)[0];
 }
 
-function horizonsOf({ alias, ends, caEnds, intermediate, renewal, loaded }: LeafTerm): Horizon[] {
+function expiriesOf({ alias, ends, caEnds, intermediate, renewal, loaded }: LeafTerm): TrustExpiry[] {
   if (loaded) return [{ at: ends, alias, cause: "ends", from: loaded.from }];
   const exchange = intermediate ? undefined : renewal?.by.exchangedFrom;
-  const ended: Horizon = { at: caEnds ?? 0, alias, cause: "caEnds", ...(exchange !== undefined && { from: exchange }) };
+  const ended: TrustExpiry = {
+    at: caEnds ?? 0,
+    alias,
+    cause: "caEnds",
+    ...(exchange !== undefined && { from: exchange }),
+  };
   const own = caEnds === undefined ? [] : [ended];
   if (!renewal) return [...own, { at: ends, alias, cause: "ends" }];
   const { at, everyMs, by } = renewal;
@@ -100,7 +105,7 @@ export function trustExpiryNote(
   now: number,
 ): { text: string; urgent: boolean; needsMore?: boolean } | undefined {
   const horizon = holdsUntil(leaves);
-  const leaf = leaves.find((each) => horizonsOf(each).some(({ at }) => at === horizon?.at));
+  const leaf = leaves.find((each) => expiriesOf(each).some(({ at }) => at === horizon?.at));
   if (!horizon || !leaf) return undefined;
   const warnMs = Math.min(
     WARN_MS,
@@ -158,7 +163,7 @@ export function unrenewedNote(leaves: LeafTerm[]): string | undefined {
   );
 }
 
-function reason({ alias, cause, from = 0 }: Horizon, { renewal, loaded }: LeafTerm): string {
+function reason({ alias, cause, from = 0 }: TrustExpiry, { renewal, loaded }: LeafTerm): string {
   if (loaded) return `the certificate that ${loaded.by} has loaded expires then, and only an update restarts it`;
   const label = renewal?.by.label ?? "";
   const renewed = `cert-manager then renews the ${alias} certificate`;
@@ -176,7 +181,7 @@ function reason({ alias, cause, from = 0 }: Horizon, { renewal, loaded }: LeafTe
   }
 }
 
-function advice({ cause, at, from = 0 }: Horizon, now: number, tooShort: boolean): string {
+function advice({ cause, at, from = 0 }: TrustExpiry, now: number, tooShort: boolean): string {
   const longer =
     "give the CA a longer duration or privateKey.rotationPolicy: Never (docs/certificates.md, When an update is due)";
   if (tooShort) return `There is not enough time for an update between the two: ${longer}`;

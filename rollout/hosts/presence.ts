@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { type CodedProblem, codedProblem, dataSource, type EtcdSpec } from "../../config";
-import type { Claim } from "../checks";
+import type { OwnerClaim } from "../checks";
 import { Cluster, refuse } from "../cluster";
 import type { HostFacts, HostsPorts } from "../ports";
 import {
@@ -19,7 +19,7 @@ import { GUIDE, namesOf, splitProblems } from "./health";
 import { keptProblems } from "./kept";
 import { ownerProblems } from "./owner";
 
-export interface HostsClaim extends Claim {
+export interface HostsClaim extends OwnerClaim {
   spec: EtcdSpec;
   /** The value of the config that gives up lost data. */
   discardData?: string | undefined;
@@ -28,7 +28,7 @@ export interface HostsClaim extends Claim {
 }
 
 /** Whether the cluster exists, and how its members get to run. */
-export interface Standing {
+export interface ClusterPresence {
   facts: HostFacts[];
   /**
    * `bootstrap`: all begin without data. `restore`: they have none, and get that of a snapshot. `revive`: all start on data that was
@@ -48,11 +48,11 @@ export interface Standing {
  * The one place that decides whether a cluster is founded. Throws if a host does not answer, and `Refusal` if the hosts are
  * not what state and config say. `last`: the spec of the last update, if one of this stack has seen the cluster run.
  */
-export async function readStanding(
+export async function readPresence(
   ports: HostsPorts,
   claim: HostsClaim,
   last: EtcdSpec | undefined,
-): Promise<Standing> {
+): Promise<ClusterPresence> {
   const { spec } = claim;
   const hasState = last !== undefined;
   const cluster = new Cluster(ports, spec);

@@ -3,7 +3,7 @@ import type { UpdateRequest } from "../action";
 import { deletedIssuerText } from "../checks";
 import { type Cluster, early, isOnKubernetes, readTrustedCas } from "../cluster";
 import {
-  demandPermittedNames,
+  assertPermittedNames,
   isAmong,
   peekCa,
   presentCa,
@@ -13,22 +13,22 @@ import {
 } from "../sources";
 import type { Trust } from "../x509";
 
-interface Foreseen {
+interface Predicted {
   /** Absent if only the issuer can tell. */
   trust?: Trust;
   warnings: string[];
 }
 
 /** What the trust bundle will hold in the end, as far as a preview can know. That includes a CA which the update creates. */
-export async function foreseeCas(
+export async function predictCas(
   cluster: Cluster,
   request: UpdateRequest,
   previous: EtcdSpec | undefined,
-): Promise<Foreseen> {
+): Promise<Predicted> {
   const { spec } = cluster;
   const outages = early(toleratedOutages(cluster));
   const known = await settledBundle(cluster, request.ca, async (ref, issuing) => {
-    const [ca] = await Promise.all([peekCa(issuing.ports, spec.namespace, ref), demandPermittedNames(issuing, ref)]);
+    const [ca] = await Promise.all([peekCa(issuing.ports, spec.namespace, ref), assertPermittedNames(issuing, ref)]);
     return isAmong(await outages, ref) ? presentCa(issuing, ref) : ca;
   });
   if (known) return { trust: known, warnings: [] };

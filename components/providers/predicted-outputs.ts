@@ -1,10 +1,10 @@
 import { certificateName, certificateOf, type EtcdSpec, type LeafAlias, ownCertificates, same } from "../../config";
 import { trustRevision } from "../../manifests";
 import {
-  comingHorizon,
   type KubeCluster,
   type LeafTerm,
   type PlanStep,
+  predictTrustExpiry,
   readableLifetimes,
   readBundle,
 } from "../../rollout";
@@ -15,7 +15,7 @@ import {
  */
 
 /** What the preview of Rollout tells later resources about the certificates after the update. */
-export interface Foresight {
+export interface PredictedOutputs {
   /** Of the trust bundle; absent if it is not known. */
   revision: string | undefined;
   /** The certificates that will be new. */
@@ -30,12 +30,12 @@ interface Certificates {
   leaves?: Record<string, string> | string;
 }
 
-export function foresee(
+export function predict(
   olds: Partial<Certificates>,
   { spec, leaves }: Certificates,
   steps: PlanStep[],
   revision: string | undefined,
-): Foresight {
+): PredictedOutputs {
   const named = steps.flatMap((step) => ("certificate" in step ? step.certificate : []));
   const printOf = (all: Certificates["leaves"], alias: LeafAlias): string | undefined =>
     typeof all === "object" ? all[alias] : all;
@@ -51,13 +51,13 @@ export function foresee(
 }
 
 /** The outputs of Membership that reach other resources, as far as they are known. `lifetimes`: if they are read anyway. */
-export async function foreseenOutputs(
+export async function previewOutputs(
   cluster: KubeCluster,
-  foresight: Foresight | undefined,
+  predictedOutputs: PredictedOutputs | undefined,
   lifetimes?: Promise<LeafTerm[]>,
 ): Promise<{ caBundle?: string; comingHorizon?: string | undefined }> {
-  const caBundle = foresight?.revision && (await readBundle(cluster));
-  if (!caBundle || trustRevision(caBundle) !== foresight.revision) return {};
+  const caBundle = predictedOutputs?.revision && (await readBundle(cluster));
+  if (!caBundle || trustRevision(caBundle) !== predictedOutputs.revision) return {};
   const terms = await (lifetimes ?? readableLifetimes(cluster));
-  return { caBundle, comingHorizon: comingHorizon(cluster, terms, foresight) };
+  return { caBundle, comingHorizon: predictTrustExpiry(cluster, terms, predictedOutputs) };
 }

@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../../../config/types";
-import { readCertificateLifetimes, trustOutputs } from "../../../../rollout/checks/trust-horizon";
+import { readCertificateLifetimes, trustOutputs } from "../../../../rollout/checks/trust-outputs";
 import { Cluster } from "../../../../rollout/cluster/cluster";
 import { Failure, type Ports } from "../../../../rollout/ports";
 import { ownCaSpec, plainSpec, tlsSpec } from "../../../simulation/world";

@@ -2,7 +2,7 @@ import { hostChanges } from "../../../config";
 import type { ExportedState, StateEntry } from "../../state/exported";
 import { holdsNoData, looksLikeMachine, type Machine } from "../../state/machines";
 import { hostsIn, type Identities, identitiesOf } from "./identities";
-import { type GuardedInputs, namesOf, type Surroundings } from "./inputs";
+import { type GuardedInputs, type GuardPorts, namesOf } from "./inputs";
 
 /** A resource that was replaced, and that Pulumi deletes at the end of the next successful update. */
 export interface Pending {
@@ -16,7 +16,7 @@ export interface Pending {
 }
 
 /** What a successful update may delete of the resources under the members. */
-export interface Doomed {
+export interface DeletionCandidates {
   /** Undefined if the state cannot be read. */
   stack: string | undefined;
   pending: Pending[];
@@ -24,11 +24,11 @@ export interface Doomed {
   dropped: Machine[];
 }
 
-export async function findDoomed(
+export async function findDeletionCandidates(
   olds: GuardedInputs,
   news: GuardedInputs,
-  { state: read, resolve }: Surroundings,
-): Promise<Doomed> {
+  { state: read, resolve }: GuardPorts,
+): Promise<DeletionCandidates> {
   const unused = (olds.machines ?? []).filter((machine) => !isAmong(machine, news.machines));
   const state = await read(news.owner);
   if (!state) return { stack: undefined, pending: [], dropped: unused };

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PUT, shellScript } from "../../../manifests";
-import { putTogether } from "../../../rollout/adapters/hosts/put-together";
+import { putTogether } from "../../../rollout/adapters/hosts/atomic-write";
 
 let folder: string;
 

@@ -1,7 +1,7 @@
-import type { Objection } from "../../ports";
+import type { ApiRejection } from "../../ports";
 
 /** The API server gives all of these the reason Forbidden: only its words tell them apart. */
-const RULES: [RegExp, Objection["rule"]][] = [
+const RULES: [RegExp, ApiRejection["rule"]][] = [
   [/does not support dry run/, "no-dry-run"],
   [/error looking up service account|no PriorityClass with name|RuntimeClass "[^"]*" not found/, "missing-object"],
   [/exceeded quota.*requested: \S*(cpu|memory)/, "compute-quota"],
@@ -13,7 +13,7 @@ const RULES: [RegExp, Objection["rule"]][] = [
 ];
 
 /** Reads the message of a refused request, or of an Event that quotes one. */
-export function objectionIn(message: string): Objection {
+export function rejectionIn(message: string): ApiRejection {
   const text = message.replace(/^pods? "[^"]*" is (forbidden|invalid): /i, "").replace(/\s+/g, " ");
   return { text, rule: RULES.find(([pattern]) => pattern.test(text))?.[1] };
 }

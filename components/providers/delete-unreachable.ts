@@ -18,7 +18,7 @@ const absent = new Map<string, Promise<boolean>>();
  * Whether Kubernetes is gone, and the provider's `deleteUnreachable` says to forget its resources then. Throws if it says so, and
  * Kubernetes can neither be used nor is gone.
  */
-export async function isGivenUp(
+export async function mayDeleteUnreachable(
   outputs: { connection?: Connection | undefined; resourceUrn: string },
   open: () => unknown,
 ): Promise<boolean> {

@@ -3,7 +3,10 @@ import { bytes, CALL_DEADLINE_MS, type Observation } from "../cluster";
 import { tolerate } from "../ports";
 
 /** The problem that a new volume of this size could not take the data: somebody may have grown the present ones by hand. */
-export async function roomProblem({ cluster, pods }: Observation, size: string): Promise<CodedProblem | undefined> {
+export async function volumeSizeProblem(
+  { cluster, pods }: Observation,
+  size: string,
+): Promise<CodedProblem | undefined> {
   // The status has the size, too, and needs no second port.
   const database =
     (await cluster

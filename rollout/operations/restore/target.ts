@@ -1,7 +1,7 @@
 import type { CodedProblem, EtcdSpec, RuleAndFix } from "../../../config";
 import type { TrialSource } from "../../../manifests";
 import type { Cluster, Observation } from "../../cluster";
-import type { MemberAddress, Ports, Vitals } from "../../ports";
+import type { MemberAddress, Ports, PublicStatus } from "../../ports";
 import type { Restore, Staged } from "../../requests";
 
 /** A member whose volume may still have data of the cluster. */
@@ -9,7 +9,7 @@ export interface Survivor {
   name: string;
   claim: string;
   /** Absent: its process does not answer, and only a trial can tell what it has. */
-  vitals?: Vitals | undefined;
+  publicStatus?: PublicStatus | undefined;
   /** Whether the alarm CORRUPT names this member. */
   isCorrupt: boolean;
 }
@@ -33,7 +33,7 @@ export interface TrialTask {
  * Where a restore takes place: on volumes and in Jobs, or in the folders of hosts. Both know the data of members and trials by
  * the names of PersistentVolumeClaims.
  */
-export interface Site<P extends Ports = Ports> {
+export interface RestoreTarget<P extends Ports = Ports> {
   /** Those of these claims that exist. */
   claims(cluster: Cluster<P>, names: string[]): Promise<string[]>;
   /** Whether a member's claim may still have its data. */

@@ -7,9 +7,9 @@ import type { HostState } from "./host-state";
  * What somebody else has on a host, where this program would write. `adopts`: the service may be taken over, with its
  * data.
  */
-export function strangersOn(
+export function foreignFileProblems(
   name: string,
-  { foreign, data, installed, next, kept, strangers, place, hasPrivateFolder }: HostState,
+  { foreign, data, installed, next, kept, foreignFiles, place, hasPrivateFolder }: HostState,
   { service, dataDir, configDir }: HostsSpec,
   adopts: boolean,
 ): TakeoverProblem[] {
@@ -35,10 +35,10 @@ export function strangersOn(
     });
   }
   const isOpened = hasPrivateFolder && foreign !== undefined && !next;
-  if ((strangers.length > 0 && !installed) || isOpened) {
+  if ((foreignFiles.length > 0 && !installed) || isOpened) {
     const rule =
-      strangers.length > 0
-        ? `${name} has files where this program keeps only its own: ${strangers.join(", ")}`
+      foreignFiles.length > 0
+        ? `${name} has files where this program keeps only its own: ${foreignFiles.join(", ")}`
         : `${name} has private files in this folder, which this program would make readable for all users`;
     // A running etcd reads its certificates at every handshake, so they must stay where they are.
     const other = `/etc/${service}-pulumi`;

@@ -3,9 +3,9 @@ import { openHosts } from "../../../rollout/adapters";
 import { exportState } from "../../state/exported";
 import { fromWire } from "../../state/wire";
 import { engineAddress } from "../engine-connection";
-import type { Surroundings } from "./inputs";
+import type { GuardPorts } from "./inputs";
 
-export const surroundings: Surroundings = {
+export const guardPorts: GuardPorts = {
   async state(owner) {
     const [stack, id] = owner.split(" ");
     const state = engineAddress() ? await exportState(stack!) : undefined;

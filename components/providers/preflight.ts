@@ -14,7 +14,7 @@ import { type ProviderRef, type Route, replacesObjects, reroutedText, routeOf, S
 import type { Command } from "./session";
 
 /** What the first resource of a component checks before Pulumi may plan any of its Kubernetes objects. */
-export interface Clearance {
+export interface Preflight {
   /** Whether a preview replaces the Namespace from which the argument `namespace` comes. */
   replacesNamespace?: boolean;
   /** The explicit provider. `check` finds the fields below. */
@@ -32,7 +32,7 @@ export interface Clearance {
   existing?: ExistingObjects | undefined;
 }
 
-type Inputs = Partial<CommonInputs> & Clearance & { place?: WorkloadPlace };
+type Inputs = Partial<CommonInputs> & Preflight & { place?: WorkloadPlace };
 
 /**
  * Pulumi replaces the objects only in the update that replaces their provider, and so again in the one that reverts this. A
@@ -43,7 +43,7 @@ export async function checkRoute(
   news: Inputs,
   existsHere: () => Promise<unknown>,
   { passedRoutes: passed }: Command,
-): Promise<Clearance> {
+): Promise<Preflight> {
   const route = routeOf(news.connection ?? configuredAccess(), news.via);
   const before = olds.route ?? (olds.connection && routeOf(olds.connection));
   if (olds.stop && same(olds.route, route)) passed.add(JSON.stringify(route));
@@ -62,7 +62,7 @@ export function reviewWorkload(
   workload: LiveWorkload | undefined,
   olds: Inputs,
   news: Inputs,
-): Clearance {
+): Preflight {
   const name = `${place.workload.kind} ${place.namespace}/${place.name}`;
   if (!workload && olds.ownerId !== undefined && same(olds.place ?? place, place) && ports.server)
     ports.report.warn(`${name} does not exist at ${ports.server}. If it should, is this the right context?`);

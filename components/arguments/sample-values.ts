@@ -60,7 +60,7 @@ export interface Variant {
 }
 
 /** The arguments twice, with other values for `NOT_KNOWN`. Undefined if one could reach the members, or no valid one is found. */
-export function withStandIns(given: Args): [Variant, Variant] | undefined {
+export function withSampleValues(given: Args): [Variant, Variant] | undefined {
   const choices = new Map<string, number>();
   replaced(given, (path) => choices.set(path, 0));
   if (![...choices.keys()].every(isBesideMembers)) return undefined;

@@ -4,7 +4,7 @@ import { destroyHosts } from "../../../../rollout/hosts/destroy";
 import { memberTroubles, splitProblems } from "../../../../rollout/hosts/health";
 import { installPlan } from "../../../../rollout/hosts/install";
 import { keptOn, keptProblems } from "../../../../rollout/hosts/kept";
-import { readStanding } from "../../../../rollout/hosts/standing";
+import { readPresence } from "../../../../rollout/hosts/presence";
 import { Failure } from "../../../../rollout/ports";
 
 const hosts = [0, 1, 2].map((ordinal) => ({ name: `db-${ordinal}`, address: `10.0.0.${ordinal + 1}` }));
@@ -17,12 +17,12 @@ const RUNNING = { ...EMPTY, hasData: true, hasTemplate: true, isInstalled: true,
 const SCRIPTED = { ...RUNNING, bootstrap: "ETCD_INITIAL_CLUSTER_STATE=new\n", hasLease: false };
 const factsOf = (...each) => each.map((fields, ordinal) => ({ name: `db-${ordinal}`, ...fields }));
 
-function standing(facts, claim = {}, last = spec) {
+function presence(facts, claim = {}, last = spec) {
   const ports = { hosts: { survey: async () => facts }, ledger: { read: async () => ({}) } };
-  return readStanding(ports, { spec, owner, ...claim }, last ?? undefined);
+  return readPresence(ports, { spec, owner, ...claim }, last ?? undefined);
 }
 
-const refusal = (...args) => standing(...args).then(String, ({ message }) => message);
+const refusal = (...args) => presence(...args).then(String, ({ message }) => message);
 const advised = (message) => /set discardData to "(\S+)"/.exec(message)[1];
 
 describe("a stack that knows its cluster", () => {
@@ -30,7 +30,7 @@ describe("a stack that knows its cluster", () => {
     const facts = factsOf(EMPTY, EMPTY, EMPTY);
     const discardData = advised(await refusal(facts));
     expect(await refusal(facts, { discardData, discarded: discardData })).toContain("no host has data");
-    const found = await standing(facts, { discardData });
+    const found = await presence(facts, { discardData });
     expect(found).toMatchObject({ start: "bootstrap", discards: true });
     expect(installPlan(found).map(({ kind }) => kind === "install")).toEqual([false, true, true, true]);
   });
@@ -39,7 +39,7 @@ describe("a stack that knows its cluster", () => {
     const facts = factsOf(SCRIPTED, SCRIPTED, SCRIPTED);
     const message = await refusal(facts);
     expect(message).toMatch(/install scripts have set up all hosts anew.*go on with the data that the hosts have now/);
-    expect(await standing(facts, { discardData: advised(message) })).toMatchObject({ start: "continue" });
+    expect(await presence(facts, { discardData: advised(message) })).toMatchObject({ start: "continue" });
   });
 
   test.each([[RUNNING], [{ ...SCRIPTED, kept: {} }]])(
@@ -79,7 +79,7 @@ describe("data that was kept", () => {
 test("two clusters are named with their revisions, as far as members answer", async () => {
   const cluster = {
     pods: async () => [{ name: "db-0" }, { name: "db-1" }],
-    vitals: async ({ name }) =>
+    publicStatus: async ({ name }) =>
       name === "db-0" ? { revision: 7 } : Promise.reject(new Failure("no-answer", "no answer")),
   };
   const problems = await splitProblems(cluster, factsOf({ clusterId: "a" }, { clusterId: "b" }, { clusterId: "b" }));

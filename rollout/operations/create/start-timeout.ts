@@ -7,7 +7,7 @@ import { CannotStart, isFailing } from "../../restarts";
 import { leftVolumeAdvice } from "./left-volumes";
 
 /** Gives the timeout of a cluster's first start its cause, and the keys that can end it. */
-export async function explainHang(cluster: KubeCluster, error: unknown): Promise<unknown> {
+export async function explainStartTimeout(cluster: KubeCluster, error: unknown): Promise<unknown> {
   const isOverdue = error instanceof DeadlineError && error.failureCode === "ETCD_MEMBER_NOT_READY";
   if (!isOverdue || isFailure(error.cause, "unreached")) return error;
   const cause = await causeOf(cluster, error.message).catch(tolerate(...ANY_FAILURE));

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { certificateOf, durationSeconds, type EtcdSpec, type LeafAlias } from "../../config";
 import { declaredWorkloads, readOnce } from "../applications";
 import type { KubeCluster } from "../cluster";
-import { holdsUntil, type LeafTerm } from "./horizon";
+import { holdsUntil, type LeafTerm } from "./trust-expiry";
 
 interface Renewals {
   issued: LeafAlias[];
@@ -10,7 +10,7 @@ interface Renewals {
 }
 
 /** `trustHoldsUntil` after an update that keeps the CAs; undefined if that depends on a certificate that is yet to be issued. */
-export function comingHorizon(
+export function predictTrustExpiry(
   { spec, ports }: KubeCluster,
   terms: LeafTerm[],
   { issued, restarted }: Renewals,

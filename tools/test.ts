@@ -5,7 +5,8 @@ import { isSuccess, summary, withoutSkips } from "./tally.ts";
 import { FIRST_HALF, SECOND_HALF } from "./testing/halves.ts";
 import { Stopped } from "./testing/jest.ts";
 import { runAll } from "./testing/schedule.ts";
-import { RECORDERS, SUITES, type Suite } from "./testing/suites.ts";
+import type { Suite } from "./testing/suite.ts";
+import { RECORDERS, SUITES } from "./testing/suites.ts";
 
 /*
  * `node tools/test.ts [--release | --rest] [--tally=JSON] [SUITE...] [FILE...]`

@@ -2,7 +2,8 @@ import { join } from "node:path";
 import { repository } from "../cluster/clone.ts";
 import { endToEnd } from "./end-to-end.ts";
 import { adapters, hosts, programs, quickUnit, simulation, slowUnit } from "./projects.ts";
-import { SUITES, type Suite } from "./suites.ts";
+import type { Suite } from "./suite.ts";
+import { SUITES } from "./suites.ts";
 
 /* CI runs the suites lint, typecheck, unit, simulation, hosts and main, and one file of adoption. These two halves divide them. */
 

@@ -3,7 +3,7 @@ import type { Tally } from "../tally.ts";
 import { testEnvironment } from "../test-environment.ts";
 import { ensureTools, hostTools, integrationTools } from "../tools.ts";
 import { allCores, byProcessorTime, filesAtOnce, jest, projects, SIMULATION_HANGS_MS } from "./jest.ts";
-import type { Suite } from "./suites.ts";
+import type { Suite } from "./suite.ts";
 
 /* The projects of jest.config.js that need neither a cluster nor machines, and how each of them runs. */
 

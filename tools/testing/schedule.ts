@@ -2,7 +2,7 @@ import { UserError } from "../errors.ts";
 import { report } from "../progress.ts";
 import { failure, none, sum, type Tally } from "../tally.ts";
 import { release } from "./release.ts";
-import type { Suite } from "./suites.ts";
+import type { Suite } from "./suite.ts";
 
 type Named = [name: string, suite: Suite];
 

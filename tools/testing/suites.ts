@@ -18,17 +18,7 @@ import { ensureTools, pulumiTools } from "../tools.ts";
 import { endToEnd } from "./end-to-end.ts";
 import { check, filesAtOnce, jest, projects } from "./jest.ts";
 import { adapters, hosts, programs, quickUnit, simulation, slowUnit } from "./projects.ts";
-
-export interface Suite {
-  /** Present if its files can run, and be resumed, one by one. */
-  files?: string[];
-  /** The projects of jest.config.js that it runs as a part of CI. */
-  projects?: string[];
-  /** Whether it runs beside the suites after it, in the processor time that they leave. */
-  fillsWaits?: boolean;
-  /** `behind`: other suites, which get the processor first. */
-  run(files: string[], behind?: Promise<unknown>): Promise<Tally>;
-}
+import type { Suite } from "./suite.ts";
 
 const filesOf = (pattern: string): string[] => globSync(`tests/${pattern}.test.ts`, { cwd: repository }).sort();
 

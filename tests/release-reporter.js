@@ -2,8 +2,10 @@ const { relative } = require("node:path");
 
 /** Records each file of a release as soon as it ends, so that an interrupted run can resume. */
 module.exports = class ReleaseReporter {
-  async onTestResult({ path }, { perfStats, numPassingTests, numFailingTests, numPendingTests, testExecError }) {
+  async onTestResult({ path }, result) {
     if (!process.env.PULUMI_ETCD_RELEASE) return;
+    const { perfStats, numPassingTests, numFailingTests, numPendingTests, testExecError, testResults } = result;
+    const first = testResults.find(({ status }) => status !== "passed");
     const { record } = await import("../tools/testing/results.ts");
     record({
       ...JSON.parse(process.env.PULUMI_ETCD_RELEASE),
@@ -11,6 +13,7 @@ module.exports = class ReleaseReporter {
       seconds: Math.round(perfStats.runtime / 1000),
       passed: numPassingTests,
       failed: numFailingTests + numPendingTests + (testExecError ? 1 : 0),
+      reason: first ? `${first.fullName}: ${first.failureMessages[0] ?? "skipped"}` : testExecError?.message,
     });
   }
 };

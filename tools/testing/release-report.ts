@@ -1,47 +1,68 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { repository } from "../cluster/clone.ts";
-import { hasPassed, isCurrent, lastResults, PUBLISHED, type Result } from "./results.ts";
+import { attemptsOf, hasPassed, isCurrent, PUBLISHED, type Result } from "./results.ts";
 import { SUITES } from "./suites.ts";
 
-function verdict(results: Result[], pieces: number): string {
-  const passed = results.filter(hasPassed);
-  const current = passed.filter((result) => isCurrent(repository, result));
-  const counts = Object.entries({
-    passed: current.length,
-    "passed on earlier code": passed.length - current.length,
-    "**failed**": results.length - passed.length,
-    "**did not run**": pieces - results.length,
-  }).filter(([, count]) => count > 0);
-  return counts.map(([words, count]) => (count === pieces ? words : `${count} of ${pieces} files ${words}`)).join(", ");
+/** The runs of one file on the same product code, oldest first. */
+type Attempts = Result[];
+
+const tableRow = (cells: (string | number)[]): string => `| ${cells.join(" | ")} |`;
+
+function outcomeOf(attempts: Attempts): string {
+  const last = attempts.at(-1)!;
+  if (!hasPassed(last)) return "**failed**";
+  const run = attempts.every(hasPassed) ? "passed" : `**passed on run ${attempts.length}**`;
+  return isCurrent(repository, last) ? run : `${run} (outdated)`;
 }
 
-function row(name: string, results: Result[], pieces: number): string {
-  const total = (key: "passed" | "seconds"): number => results.reduce((all, result) => all + result[key], 0);
-  const each = (pick: (result: Result) => string): string => [...new Set(results.map(pick))].join(", ");
-  const when = [each(({ commit }) => commit), each(({ endedAt }) => endedAt.slice(0, 10))];
-  return `| ${[name, verdict(results, pieces), total("passed"), Math.ceil(total("seconds") / 60), ...when].join(" | ")} |`;
+function suiteRow(name: string, files: Attempts[], count: number): string {
+  const outcomes = [...files.map(outcomeOf), ...Array<string>(count - files.length).fill("**did not run**")];
+  const result = [...Map.groupBy(outcomes, (outcome) => outcome)]
+    .map(([outcome, { length }]) => (length === count ? outcome : `${length} of ${count} files ${outcome}`))
+    .join(", ");
+  const last = files.map((attempts) => attempts.at(-1)!);
+  const total = (key: "passed" | "seconds"): number => last.reduce((all, each) => all + each[key], 0);
+  const distinct = (pick: (each: Result) => string): string => [...new Set(last.map(pick))].join(", ");
+  const when = [distinct(({ commit }) => commit), distinct(({ endedAt }) => endedAt.slice(0, 10))];
+  return tableRow([name, result, total("passed"), Math.ceil(total("seconds") / 60), ...when]);
+}
+
+function failureRows(attempts: Attempts): string[] {
+  return attempts.flatMap((result, index) => {
+    const { suite, file, commit, failed, reason = "not recorded" } = result;
+    const text = reason.replace(/[\\`*_|<[]/g, "\\$&");
+    return hasPassed(result) ? [] : tableRow([file ?? suite, `${index + 1} of ${attempts.length}`, commit, failed, text]);
+  });
 }
 
 const suites = Object.entries(SUITES).map(([name, { files }]) => ({
   name,
-  pieces: files?.length ?? 1,
-  results: lastResults(repository, name, files),
+  count: files?.length ?? 1,
+  files: attemptsOf(repository, name, files),
 }));
+const all = suites.flatMap(({ files }) => files);
+const failures = all.flatMap(failureRows);
+const FAILURES_HEAD = ["| file or suite | run | commit | failed tests | reason |", "| --- | --- | --- | ---: | --- |"];
 
-const lines = suites.flatMap(({ results }) => results.map((result) => `${JSON.stringify(result)}\n`));
-writeFileSync(join(repository, PUBLISHED), lines.join(""));
+writeFileSync(join(repository, PUBLISHED), all.flatMap((runs) => runs.map((run) => `${JSON.stringify(run)}\n`)).join(""));
 writeFileSync(
   join(repository, "docs/reports/release.md"),
   `# Results of the release suite
 
 \`make test-release\` runs [every suite](../reference/support.md#what-was-tested-against-what), with its
-[stand-ins](../reference/support.md#stand-ins), and \`make release-report\` writes this page. A result holds as long as only docs and other
-tests change. The minutes add up those of the files, of which several run at once, and those of the simulation include its
-waits for the processor. [The data](release.jsonl) has a line for each file.
+[stand-ins](../reference/support.md#stand-ins), and \`make release-report\` writes this page. A result is outdated once the product, the test
+or a test harness has changed. The minutes are the sum over the last run of each file, although several files run at once. For the simulation,
+they include waiting for the CPU. [The data](release.jsonl) has a line for each run.
 
 | suite | result | passed tests | minutes | commit | date |
 | --- | --- | ---: | ---: | --- | --- |
-${suites.map(({ name, results, pieces }) => row(name, results, pieces)).join("\n")}
+${suites.map(({ name, files, count }) => suiteRow(name, files, count)).join("\n")}
+
+## Failed runs
+
+These are all failed runs on the same product code as the results above, even if the test was changed afterwards.
+
+${failures.length > 0 ? [...FAILURES_HEAD, ...failures].join("\n") : "There were none."}
 `,
 );

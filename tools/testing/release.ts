@@ -6,7 +6,7 @@ import { UserError } from "../errors.ts";
 import { report } from "../progress.ts";
 import { none, sum, type Tally } from "../tally.ts";
 import { hasPassed, isCurrent, lastResults, record } from "./results.ts";
-import type { Suite } from "./suites.ts";
+import type { Suite } from "./suite.ts";
 
 /** These read the docs and all tests, so no earlier result holds for them. */
 const ALWAYS = ["lint", "typecheck", "unit"];
@@ -29,7 +29,9 @@ export async function release(name: string, { files, run }: Suite, behind?: Prom
     const started = Date.now();
     const tally = await run([], behind);
     const seconds = Math.round((Date.now() - started) / 1000);
-    record({ ...subject, seconds, passed: tally.passed, failed: tally.failures.length + tally.skipped });
+    const { passed, failures, skipped } = tally;
+    const reason = failures[0] ?? (skipped > 0 ? "tests were skipped" : undefined);
+    record({ ...subject, seconds, passed, failed: failures.length + skipped, reason });
     return tally;
   }
   // With the first variable, tests/release-reporter.js records each file.

@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { stripVTControlCharacters } from "node:util";
 import { cacheRoot } from "../cache.ts";
 
 /** One run of a file, or of a whole suite if its files do not run one by one. */
@@ -13,6 +14,8 @@ export interface Result {
   passed: number;
   /** Skipped tests count, too. */
   failed: number;
+  /** The first failure, in one line. */
+  reason?: string | undefined;
 }
 
 export const PUBLISHED = "docs/reports/release.jsonl";
@@ -20,31 +23,81 @@ export const PUBLISHED = "docs/reports/release.jsonl";
 /** Shared by all clones, since each result names its commit. */
 const JOURNAL = join(cacheRoot, "release-results.jsonl");
 
-const NOT_TESTED = ["docs", "tests", "tools/testing", "*.md"].map((path) => `:(exclude)${path}`);
+const REASON_LENGTH = 240;
+
+const excluding = (...paths: string[]): string[] => [".", ...paths.map((path) => `:(exclude)${path}`)];
+
+const PRODUCT = excluding("docs", "tests", "tools/testing", "*.md");
+
+/** Also the harnesses, which have most of the assertions. */
+const PRODUCT_AND_HARNESS = excluding(
+  ...["docs", "*.md", "*.test.ts"],
+  ...["tests/bench", "tests/mutation", "tools/testing/release-report.ts"],
+);
+
+/** The test files of the suites that do not run file by file. */
+const TESTS_OF: Record<string, string[]> = {
+  unit: ["tests/unit", "tests/integration"],
+  simulation: ["tests/simulation"],
+  hosts: ["tests/hosts/ssh"],
+  systemd: ["tests/hosts/systemd"],
+  apiserver: ["tests/hosts/apiserver"],
+  monitoring: ["tests/integration/monitoring"],
+  install: ["tests/integration/install"],
+  fetch: ["tests/integration/fetch"],
+};
 
 export function record(result: Omit<Result, "endedAt">, journal = JOURNAL): void {
   mkdirSync(dirname(journal), { recursive: true });
-  appendFileSync(journal, `${JSON.stringify({ ...result, endedAt: new Date().toISOString() })}\n`);
+  const reason = result.reason && stripVTControlCharacters(result.reason).replaceAll(`${process.cwd()}/`, "");
+  const line = { ...result, reason: reason?.replace(/\s+/g, " ").slice(0, REASON_LENGTH), endedAt: new Date().toISOString() };
+  // Starts a new line, in case the last one was cut off.
+  appendFileSync(journal, `\n${JSON.stringify(line)}\n`);
 }
 
-/** The last result of each file, from this machine or from the report. */
-export function lastResults(repository: string, suite: string, files?: string[], journal = JOURNAL): Result[] {
-  const all = [join(repository, PUBLISHED), journal]
-    .flatMap((path) => (existsSync(path) ? (readFileSync(path, "utf8").match(/^\{[^{]*\}$/gm) ?? []) : []))
-    .map((line): Result => JSON.parse(line))
-    .sort((a, b) => a.endedAt.localeCompare(b.endedAt));
-  return (files ?? [undefined]).flatMap(
-    (file) => all.findLast((each) => each.suite === suite && each.file === file) ?? [],
+/** Each run of each file, oldest first, from this machine and from the report. */
+function runsOf(repository: string, suite: string, files: string[] | undefined, journal: string): Result[][] {
+  const lines = [join(repository, PUBLISHED), journal].flatMap((path) =>
+    existsSync(path) ? readFileSync(path, "utf8").split("\n") : [],
   );
+  const all = [...new Set(lines)].flatMap(parseLine).sort((a, b) => a.endedAt.localeCompare(b.endedAt));
+  return (files ?? [undefined])
+    .map((file) => all.filter((each) => each.suite === suite && each.file === file))
+    .filter((runs) => runs.length > 0);
+}
+
+/** An interrupted run may have written half a line. */
+function parseLine(line: string): Result[] {
+  try {
+    return [JSON.parse(line)];
+  } catch {
+    return [];
+  }
+}
+
+export function lastResults(repository: string, suite: string, files?: string[], journal = JOURNAL): Result[] {
+  return runsOf(repository, suite, files, journal).map((runs) => runs.at(-1)!);
+}
+
+/** For each file, its last run and all earlier ones on the same product code. Editing a test does not erase a failure. */
+export function attemptsOf(repository: string, suite: string, files?: string[], journal = JOURNAL): Result[][] {
+  return runsOf(repository, suite, files, journal).map((runs) => {
+    const last = runs.at(-1)!.commit;
+    return runs.filter(({ commit }) => commit === last || isSame(repository, [commit, last], PRODUCT));
+  });
 }
 
 export function hasPassed({ passed, failed }: Result): boolean {
   return passed > 0 && failed === 0;
 }
 
-/** Whether only docs and other tests have changed since. */
-export function isCurrent(repository: string, { commit, file }: Pick<Result, "commit" | "file">): boolean {
-  const isSame = (...paths: string[]): boolean =>
-    spawnSync("git", ["diff", "--quiet", commit, "--", ...paths], { cwd: repository }).status === 0;
-  return isSame(".", ...NOT_TESTED) && (!file || isSame(file));
+/** Whether only docs and other test files have changed since. */
+export function isCurrent(repository: string, { suite, commit, file }: Pick<Result, "suite" | "commit" | "file">): boolean {
+  const own = file ? [file] : (TESTS_OF[suite] ?? ["tests"]);
+  return isSame(repository, [commit], PRODUCT_AND_HARNESS) && isSame(repository, [commit], [...own, ":(exclude)*.md"]);
+}
+
+/** Compares two commits, or one with the working tree. */
+function isSame(repository: string, commits: string[], paths: string[]): boolean {
+  return spawnSync("git", ["diff", "--quiet", ...commits, "--", ...paths], { cwd: repository }).status === 0;
 }

@@ -2,26 +2,49 @@ import { execSync } from "node:child_process";
 import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { hasPassed, isCurrent, lastResults, record } from "../../../tools/testing/results";
+import { attemptsOf, hasPassed, isCurrent, lastResults, record } from "../../../tools/testing/results";
 
 const cwd = mkdtempSync(join(tmpdir(), "etcd-results-"));
 afterAll(() => rmSync(cwd, { recursive: true }));
+const FILES = ["index.ts", "README.md", "docs/a.txt", "tests/harness.ts", "tools/testing/jest.ts"];
+const [A, B, SIMULATED] = ["tests/a.test.ts", "tests/b.test.ts", "tests/simulation/c.test.ts"];
+
+function commit(...changed: string[]): string {
+  execSync("git checkout -q . 2>&1 || true", { cwd });
+  for (const file of changed) appendFileSync(join(cwd, file), "more\n");
+  const git = "git -c user.name=test -c user.email=test@example.org -c commit.gpgsign=false";
+  return execSync(`git add ${changed.join(" ")}; ${git} commit -qm next; git rev-parse HEAD`, { cwd, encoding: "utf8" }).trim();
+}
+
 beforeAll(() => {
-  execSync("git init -q; mkdir docs tests; touch index.ts README.md docs/a.txt tests/a.ts tests/b.ts; git add .", {
-    cwd,
-  });
-  execSync("git -c user.name=test -c user.email=test@example.org -c commit.gpgsign=false commit -qm first", { cwd });
+  execSync("git init -q; mkdir -p docs tests/simulation tools/testing", { cwd });
+  commit(...FILES, A, B, SIMULATED);
 });
 
 test.each([
-  ["README.md", true],
-  ["docs/a.txt", true],
-  ["tests/b.ts", true],
-  ["tests/a.ts", false],
-  ["index.ts", false],
-])("after a change of %s, a result of tests/a.ts holds: %s", (changed, holds) => {
-  execSync(`git checkout -q .; echo more >${changed}`, { cwd });
-  expect(isCurrent(cwd, { commit: "HEAD", file: "tests/a.ts" })).toBe(holds);
+  ["README.md", true, true],
+  ["docs/a.txt", true, true],
+  [B, true, true],
+  [A, false, true],
+  [SIMULATED, true, false],
+  ["tests/harness.ts", false, false],
+  ["tools/testing/jest.ts", false, false],
+  ["index.ts", false, false],
+])("after a change of %s, the result of a file holds: %s, and that of the simulation: %s", (changed, file, suite) => {
+  execSync(`git checkout -q .; echo more >>${changed}`, { cwd });
+  expect(isCurrent(cwd, { suite: "main", commit: "HEAD", file: A })).toBe(file);
+  expect(isCurrent(cwd, { suite: "simulation", commit: "HEAD" })).toBe(suite);
+});
+
+test("a failed run is kept with its reason until the product changes, even if the test is edited", () => {
+  const journal = join(cwd, "attempts");
+  const run = (at: string, reason?: string) =>
+    record({ suite: "main", file: A, commit: at, passed: 1, failed: reason ? 1 : 0, reason }, journal);
+  run(commit("index.ts"), "fixed by the next commit");
+  run(commit("index.ts"), 'expected {\n  "failed": 0 }');
+  run(commit(A, "tests/harness.ts"));
+  const [attempts] = attemptsOf(cwd, "main", [A], journal);
+  expect(attempts.map(({ reason }) => reason)).toEqual(['expected { "failed": 0 }', undefined]);
 });
 
 test("the last result of a file counts, and a line that was cut off does not", () => {

@@ -51,7 +51,8 @@ function expectNoFailedWrites({ writers, leaderships }: Pick<Observed, "writers"
 export function expectClients(scenario: () => Scenario, change: Change, evidence: () => Evidence): void {
   const switches = change.from !== change.to;
 
-  test(switches ? "fails no write, and both writers switch to the new scheme" : "fails no write", () => {
+  const allowed = `at most ${DROPPED_PER_MOVE} per leadership transfer without them (any number with one member)`;
+  test(`fails no write with retries, and ${allowed}${switches ? "; both writers switch schemes" : ""}`, () => {
     const { writers, leaderships, startedAt } = evidence();
     if (switches) for (const writer of writers) expect(writer.switchedAt).toBeGreaterThan(startedAt);
     // A client without retries cannot outlast the restart of a single member.

@@ -18,7 +18,7 @@ export function expectWalk(scenario: () => Scenario, change: Change, evidence: (
     expect(outages(evidence().pods, names)).toEqual([]);
   });
 
-  test("restarts every member once per pass, as the update records", () => {
+  test("restarts every member once per rolling restart, as the update records", () => {
     expectPasses(scenario(), evidence(), passCount());
   });
 
@@ -26,8 +26,8 @@ export function expectWalk(scenario: () => Scenario, change: Change, evidence: (
     expect(evidence().pods.filter(({ pod }) => pod.containerRestarts > 0)).toEqual([]);
   });
 
-  test("moves leadership once per pass at most, and restarts the old leader last", () => {
-    if (!single()) expectLeaderLast(evidence());
+  test("restarts the leader last, and moves leadership to another member at most once per rolling restart", () => {
+    expectLeaderLast(evidence(), single());
   });
 
   test("records the steps that its preview printed", () => {
@@ -88,7 +88,7 @@ function expectPasses(scenario: Scenario, { pods, recorded }: Evidence, passCoun
   for (const pass of walked) expect(pass.restarts.map((restart) => restart.member).sort()).toEqual(names);
 }
 
-function expectLeaderLast({ pods, leaderships, startedAt }: Evidence): void {
+function expectLeaderLast({ pods, leaderships, startedAt }: Evidence, isSingle: boolean): void {
   const walked = passes(restarts(pods));
   expect(leaderships).not.toEqual([]);
   walked.forEach((pass, index) => {
@@ -96,6 +96,7 @@ function expectLeaderLast({ pods, leaderships, startedAt }: Evidence): void {
     const to = pass.restarts.at(-1)?.readyAt ?? from;
     const leader = leaderAt(leaderships, from) ?? leaderships[0]?.leader;
     expect({ pass: index + 1, last: pass.restarts.at(-1)?.member }).toEqual({ pass: index + 1, last: leader });
-    expect(electionsBetween(leaderships, from, to).length).toBeLessThanOrEqual(1);
+    // A single member elects itself at each start.
+    if (!isSingle) expect(electionsBetween(leaderships, from, to).length).toBeLessThanOrEqual(1);
   });
 }

@@ -70,9 +70,8 @@ test-cold:
 release-report: node_modules/.installed ## Write the results of test-release to docs/reports/release.md.
 	@node tools/testing/release-report.ts
 
-docs: build ## Record the previews and reports in docs/ from a run of SUITE or FILE; by default of the suite main.
-	@UPDATE_DOCS=1 PULUMI_ETCD_E2E_REPORT=docs/reports/operations.md PULUMI_ETCD_E2E_FAULTS_REPORT=docs/reports/faults.md \
-		PULUMI_ETCD_HOST_FAULTS_REPORT=docs/reports/hosts-faults.md node tools/test.ts $(or $(SUITE),$(if $(FILE),,main)) $(FILE)
+docs: build ## Record the previews in docs/ from a run of SUITE or FILE; by default of the main suite.
+	@UPDATE_DOCS=1 node tools/test.ts $(or $(SUITE),$(if $(FILE),,main)) $(FILE)
 
 lint: node_modules/.installed ## Lint, and check formatting, also of Go, and import rules.
 	@npm run --silent lint
@@ -84,7 +83,7 @@ format: node_modules/.installed ## Fix formatting and lint errors.
 typecheck: build ## Check types, including those of tools/.
 	npm run --silent typecheck
 
-simulate: build ## Run the simulation with coverage, and write docs/reports/simulation.md; in pieces with FILE="PATH-PREFIX ...".
+simulate: build ## Run a long simulation with coverage, and print its figures; in pieces with FILE="PATH-PREFIX ...".
 	@node tools/simulate.ts $(FILE)
 
 # Fetched only for this target, so that `npm ci` stays small.

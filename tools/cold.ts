@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { cpus, tmpdir, totalmem } from "node:os";
 import { join } from "node:path";
 import { repository } from "./cluster/clone.ts";
@@ -43,9 +43,8 @@ async function measure(): Promise<void> {
   } finally {
     spawnSync("make", ["demo-down"], { cwd: clone, env, stdio: "inherit" });
     // Also after a failure, since the stages before it took long.
-    if (stages.length > 0) process.stdout.write(document(stages));
+    if (stages.length > 0) process.stdout.write(summary(stages));
   }
-  if (process.env.UPDATE_DOCS) writeFileSync(join(repository, "docs/reports/cold-start.md"), document(stages));
 }
 
 function run(command: string, env: NodeJS.ProcessEnv): Stage {
@@ -79,7 +78,7 @@ function total(stages: Stage[]): number {
   return stages.reduce((sum, { seconds }) => sum + seconds, 0);
 }
 
-function document(stages: Stage[]): string {
+function summary(stages: Stage[]): string {
   const memory = Math.round(totalmem() / 2 ** 30);
   const rows = stages.flatMap(({ command, seconds, busy, tools }) => {
     const made = tools.reduce((sum, tool) => sum + tool.seconds, 0);
@@ -90,20 +89,10 @@ function document(stages: Stage[]): string {
     ];
   });
   const lines = [["step", "time", "share", "cores busy"], ["---", "---:", "---:", "---:"], ...rows];
-  return `# Cold start
-
-Made by \`make test-cold UPDATE_DOCS=1\`, which runs \`make demo\` and \`make test\` in a fresh clone, with an empty HOME and empty
-caches of npm, Go and apt. Kubernetes ${usesPackagedKubernetes() ? "came from conda-forge" : "was compiled"}. Code: ${measuredCommit(repository)}.
-
-[Stand-ins](../reference/support.md#stand-ins): the tools are those of the local cluster, with a trimmed Pulumi and cert-manager.
-
-The machine had ${cpus().length} cores and ${memory} GB of memory. It took **${duration(total(stages))}**.
+  return `Commit ${measuredCommit(repository)} took ${duration(total(stages))} with empty caches, on ${cpus().length} cores and ${memory} GB of memory.
+Kubernetes ${usesPackagedKubernetes() ? "came from conda-forge" : "was compiled"}.
 
 ${lines.map((cells) => `| ${cells.join(" | ")} |`).join("\n")}
-
-The other steps of \`make demo\` are fetching Node and the npm packages, starting the cluster, which happens while the
-Pulumi tools are built, and the update itself. [ADR 8](../adr/0008-one-module-for-the-tools.md) explains how the tools
-are built.
 `;
 }
 

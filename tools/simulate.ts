@@ -1,8 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
-import { globSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { globSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { CoverageSummary } from "istanbul-lib-coverage";
 import { cachedFolder, hash } from "./cache.ts";
 import { repository } from "./cluster/clone.ts";
 import { measuredCommit } from "./commit.ts";
@@ -19,9 +18,7 @@ const LEAST_BRANCHES = 95;
 const SCHEDULES = 1800;
 
 /** What a search has counted; see tests/simulation/world/tally.ts. */
-type Count = "schedules" | "updates" | "checks" | "evictions" | "kills" | "faults" | "refusals";
-
-type Branches = CoverageSummary["branches"];
+const COUNTS = ["schedules", "updates", "checks", "evictions", "kills", "faults", "refusals"] as const;
 
 const HOSTS = /tests\/hosts\/ssh\//;
 const WORLD = /tests\/(simulation\/|\w+\/rollout\/|unit\/(components\/(border|instances)|commands\/synth\/walk)\.test)/;
@@ -51,11 +48,10 @@ if (failed.length > 0) {
   );
   process.exitCode = 1;
 } else if (left.length > 0) {
-  report(`the report needs ${left.length} more files: make simulate FILE="${left.join(" ")}"`);
+  report(`the figures need ${left.length} more files: make simulate FILE="${left.join(" ")}"`);
 } else {
   const { branches } = results.coverage().getCoverageSummary();
-  writeFileSync(join(repository, "docs/reports/simulation.md"), document(branches));
-  report(`${total("schedules")} schedules, ${branches.pct} % of the branches; see docs/reports/simulation.md`);
+  report(`${COUNTS.map((count) => `${total(count)} ${count}`).join(", ")}; ${branches.pct} % of the branches`);
   if (branches.pct < LEAST_BRANCHES) report(`of the branches at least ${LEAST_BRANCHES} % must be covered`);
   process.exitCode = branches.pct < LEAST_BRANCHES ? 1 : 0;
 }
@@ -89,55 +85,9 @@ function jest(part: RegExp, node: string[], options: string[]): void {
 }
 
 /** The sum over all searches. */
-function total(count: Count): string {
+function total(count: (typeof COUNTS)[number]): string {
   return readdirSync(results.tally)
     .map((file): number => JSON.parse(readFileSync(join(results.tally, file), "utf8"))[count])
     .reduce((a, b) => a + b, 0)
     .toLocaleString("en-US");
-}
-
-function document({ pct }: Branches): string {
-  const commits = [...new Set(results.runs.map(({ commit }) => commit))];
-  return `# Simulation
-
-\`make simulate\` runs the real providers and engine in virtual time, under random schedules of faults. Updates are killed, pods
-and volumes are lost, answers go missing, and issuers fail. Kubernetes, cert-manager, etcd, the hosts with their scripts, and
-Pulumi are [stand-ins](../reference/support.md#stand-ins): our own models in \`tests/simulation/world\`. \`.ci/run\` runs a smaller sample.
-
-These figures are from ${commits.length > 1 ? "the commits" : "commit"} ${commits.join(", ")}.
-
-| what | how many |
-| --- | ---: |
-| schedules | ${total("schedules")} |
-| updates | ${total("updates")} |
-| updates that were killed | ${total("kills")} |
-| updates that the preview refused | ${total("refusals")} |
-| injected faults | ${total("faults")} |
-| restarts of members | ${total("evictions")} |
-| checks of the invariants | ${total("checks")} |
-
-No schedule broke an invariant, and each ended in the state that was asked for last. The invariants are checked after every call
-and every 200 ms.
-
-Together with the unit tests and the tests of hosts, the run covered ${pct} % of the branches of \`rollout/\` without its
-adapters. It must cover ${LEAST_BRANCHES} %.${pct < LEAST_BRANCHES ? " **FAILED**" : ""}
-
-## Wrong configs
-
-Further schedules draw a config that keeps some or all members from starting: at the creation, in the middle of a change of TLS, or
-after an update was killed. The corrected config must bring the cluster back in one update, with all its data. Every edit that
-[the runbook](../recovery.md) advises is tried in the state that it is advised for.
-
-## Restores and lost data
-
-Some schedules chain up to seven restores, recoveries, replacements and other updates, with wrong values, reverted commits and
-damaged snapshots among them. They also check these rules:
-
-- The newest good copy of the data is never deleted, unless the config says \`discard\`. This excludes writes between the safety
-  snapshot and the shutdown, and a test restore for which no member has stopped.
-- A destructive request never runs twice, and revisions never go back.
-- Following the messages and [the runbook](../recovery.md) ends in a healthy cluster.
-
-These schedules do not include more than four members, retention by age, or accidents during a migration.
-`;
 }

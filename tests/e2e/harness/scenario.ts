@@ -21,7 +21,7 @@ import { PulumiStack } from "./program/pulumi";
 import { installUnlocked, NO_DOWNLOADS, type Versions } from "./program/unlocked";
 
 export interface ScenarioOptions {
-  /** Part of the names of the stack and the namespace, and the case's name in docs/reports/operations.md. */
+  /** Part of the names of the stack and the namespace, and the case's name in the summary of the run. */
   name: string;
   /** Another name for the report. */
   title?: string;

@@ -6,7 +6,7 @@ import { findEtcd } from "../../integration/adapters/etcd/etcd-process";
 import { describeWithMachines, Machine } from "../systemd/machine";
 import { ConfigMaps } from "./config-maps";
 import { ControlPlane } from "./control-plane";
-import { line, type Row, writeFigures } from "./figures";
+import { line, type Row } from "./figures";
 import { FILES, fellOnSwap, SWAP_TIMES } from "./key-swaps";
 import { Program } from "./program";
 
@@ -138,7 +138,6 @@ function describeRecipe(count: number): void {
     expect([admits(FILES, OLD_FILES), admits(FILES, FILES)]).toEqual([false, true]);
     expect(await cas()).toHaveLength(1);
     expect(/-ca-1"/.test(await program.pulumi("stack", "export"))).toBe(false);
-    writeFigures(rows.map(line));
   });
 
   test("if the CA is replaced in one step, the kube-apiserver has no etcd until it is restarted", async () => {

@@ -9,7 +9,7 @@ import { notTried, type Step } from "./suite";
 
 const FAULT_TIMEOUT_MS = 20 * 60_000;
 
-/** Causes a fault, and tests everything that must hold during and after it. `group`: its table in docs/reports/faults.md. */
+/** Causes a fault, and tests everything that must hold during and after it. `group`: its table in the summary of the run. */
 export function describeFault(group: string, step: Step, scenario: () => Scenario, fault: Fault): void {
   assertKnown(`the fault "${fault.fault}"`, fault, FAULT_OPTIONS);
   describe(`${fault.during}: ${fault.fault}`, () => {

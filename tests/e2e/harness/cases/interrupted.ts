@@ -29,7 +29,7 @@ export const OPERATIONS = {
 export type Operation = keyof typeof OPERATIONS;
 
 interface Interruption {
-  /** As printed in the table of docs/reports/faults.md. */
+  /** As printed in the summary of the run. */
   words: string;
   interrupt: (run: FaultRun, update: Update) => Promise<void>;
   /**

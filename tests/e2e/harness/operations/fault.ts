@@ -14,7 +14,7 @@ export type Count = number | [least: number, most: number];
 
 /** Something that goes wrong during an update while clients write, and its expected outcome. */
 export interface Fault {
-  /** What goes wrong and when, as printed in the table of docs/reports/faults.md. */
+  /** What goes wrong and when, as printed in the summary of the run. */
   fault: string;
   /** Purpose of the update, such as `adding TLS`. */
   during: string;

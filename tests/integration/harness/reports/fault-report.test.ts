@@ -1,4 +1,4 @@
-import { type FaultRow, mergeFaults } from "../../../e2e/harness/reports/fault-report";
+import { type FaultRow, faultTable } from "../../../e2e/harness/reports/fault-report";
 
 const row = (group: string, fault: string, more: Partial<FaultRow> = {}): FaultRow => ({
   group,
@@ -18,27 +18,12 @@ const row = (group: string, fault: string, more: Partial<FaultRow> = {}): FaultR
 const KILL = "| adding TLS | kill | 6 of 6 | 4000 | 0 | 0 | 1.2 s | by the next update |";
 
 test("a row has the outcome of a fault", () => {
-  expect(mergeFaults("", [row("Kills", "kill")])).toContain(KILL);
+  expect(faultTable([row("Kills", "kill")])).toContain(KILL);
   const worse = row("Kills", "kill", { restarts: 7, lost: 2, twoDown: true, reached: "not reached" });
-  expect(mergeFaults("", [worse])).toContain("| 7 of 6, two not ready | 4000 | 2 | 0 | 1.2 s | not reached |");
+  expect(faultTable([worse])).toContain("| 7 of 6, two not ready | 4000 | 2 | 0 | 1.2 s | not reached |");
 });
 
 test("a row has the range of restarts if timing decides", () => {
   const loose = row("Kills", "kill", { restarts: 2, needed: [0, 4] });
-  expect(mergeFaults("", [loose])).toContain("| adding TLS | kill | 2 (0 to 4) | 4000 |");
-});
-
-test("a run replaces the tables of its own groups, and keeps the others", () => {
-  const first = mergeFaults("", [row("Kills", "kill"), row("Pods", "deleted")]);
-  const second = mergeFaults(first, [row("Pods", "evicted")]);
-  expect(second).toContain(KILL);
-  expect(second).toContain("| adding TLS | evicted |");
-  expect(second).not.toContain("| adding TLS | deleted |");
-  expect(second.match(/^## .*$/gm)).toEqual(["## Kills", "## Pods"]);
-});
-
-test("the same rows again change nothing", () => {
-  const rows = [row("Kills", "kill"), row("Pods", "deleted")];
-  const once = mergeFaults("", rows);
-  expect(mergeFaults(once, rows)).toBe(once);
+  expect(faultTable([loose])).toContain("| adding TLS | kill | 2 (0 to 4) | 4000 |");
 });

@@ -6,7 +6,7 @@ const config = readStackConfig();
 const cluster = new EtcdCluster("etcd", config);
 const { endpoints, members, clientSecretName, caBundle, trustHoldsUntil, trust, conditions, lastOperation } = cluster;
 
-// Pulumi warns of every stack output that is undefined.
+// Pulumi warns about every stack output that is undefined.
 const details = { members, ...(config.tls && { caBundle }), trust, conditions, lastOperation };
 
 export = {

@@ -1,8 +1,8 @@
 import type { KubeObject } from "../manifests";
 
-/* What Argo CD and Flux need in our YAML. None of it changes a member's pod. */
+/* Adjustments to our YAML for Argo CD and Flux. None of them changes a member's pod. */
 
-/** Both tools leave an object with these annotations alone if it is not in the repository. */
+/** With these annotations, neither tool prunes an object that is not in the repository. */
 export const NOT_PRUNED = {
   "argocd.argoproj.io/compare-options": "IgnoreExtraneous",
   "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
@@ -30,14 +30,17 @@ export function forAppliers(object: KubeObject): KubeObject {
   }
 }
 
-/** The API server fills these in, which Argo CD takes for a difference after a server-side apply. */
+/**
+ * Sets `apiVersion` and `kind` on the volume claim templates. The API server fills them in, which Argo CD would report
+ * as a difference after a server-side apply.
+ */
 function withTypedClaims(workload: KubeObject): KubeObject {
   const spec = workload.spec as { volumeClaimTemplates: object[] };
   const typed = spec.volumeClaimTemplates.map((each) => ({ apiVersion: "v1", kind: "PersistentVolumeClaim", ...each }));
   return { ...workload, spec: { ...spec, volumeClaimTemplates: typed } };
 }
 
-/** Flux substitutes shell variables in braces. Opting the object out would also turn off the user's own substitutions in it. */
+/** Flux substitutes `${...}` variables. Opting the object out would also disable the user's own substitutions in it. */
 function withoutBraces(cronJob: KubeObject): KubeObject {
   const optional = /\$\{(KUBERNETES_CA|IN_USE):-\}/g;
   const rewritten = (_key: string, value: unknown): unknown =>

@@ -6,21 +6,22 @@ import { describeProblem } from "../config";
 import { renderProps } from "./render-props";
 import type { ClusterWarning, MissingObject } from "./types";
 
-/** The keys of the stack config, and what the options of `pulumi-etcd-synth` say. */
+/** The keys of the stack config, plus the equivalents of the `pulumi-etcd-synth` options. */
 export interface EtcdClusterProps extends Unwrap<Omit<EtcdClusterArgs, "protect" | "adopt">> {
   /**
-   * Path of the cluster's lock file, such as `etcd.lock.json`. The objects are rendered from that file, so changed props reach
-   * the cluster only through `pulumi-etcd-update`. With it, `namespace` defaults to that of the chart. See docs/gitops.md.
+   * Path of the cluster's lock file, such as `etcd.lock.json`. The objects are rendered from this file, so changed
+   * props reach the cluster only through `pulumi-etcd-update`. If set, `namespace` defaults to the chart's namespace.
+   * See docs/gitops.md.
    */
   lock?: string | undefined;
   /** The CA certificates that members and clients trust, PEM. With `lock`, they are needed only to create the lock file. */
   ca?: string | undefined;
   /**
-   * Creates the lock file, and lets members without data form a cluster. Remove it when all members run: it would also let members
-   * that have lost their data begin empty. Default: false.
+   * Creates the lock file, and lets members without data form a new cluster. Remove it once all members are running,
+   * because it would also let members that have lost their data start empty. Default: false.
    */
   new?: boolean | undefined;
-  /** Whether affinities, sidecars and other Kubernetes objects are checked against the schema of Kubernetes. Default: true. */
+  /** Whether to validate affinities, sidecars and other Kubernetes fields against the Kubernetes schema. Default: true. */
   validate?: boolean | undefined;
 }
 
@@ -30,22 +31,25 @@ export class EtcdCluster extends Construct {
   readonly objects: ApiObject[];
   /** The StatefulSet or PetSet. */
   readonly workload: ApiObject;
-  /** What the members need, but the config does not contain. Create these objects yourself. */
+  /** Objects that the members need but that cannot be rendered from the config. Create them yourself. */
   readonly missing: MissingObject[];
-  /** The client URL of the Service, followed by those of the members unless `service.stableEndpoints` is on. */
+  /** The client URL of the Service, followed by the URL of each member unless `service.stableEndpoints` is set. */
   readonly endpoints: string[];
-  /** The same for clients that use HTTP. They differ with `settings.httpPort`. */
+  /** The URLs for clients that use HTTP instead of gRPC. Same as `endpoints` unless `settings.httpPort` is set. */
   readonly httpEndpoints: string[];
-  /** Name of the Secret with a client certificate for the user root. Undefined without TLS. */
+  /** Name of the Secret with a client certificate for the `root` user. Undefined without TLS. */
   readonly clientSecretName: string | undefined;
-  /** Names of the Secrets of `tls.clients`, by the names of the applications. */
+  /** Names of the Secrets for `tls.clients`, keyed by application name. */
   readonly clientSecretNames: Record<string, string>;
-  /** Name of the ConfigMap with the CAs. Undefined without TLS, or if the `ca.crt` of each Secret takes its place. */
+  /**
+   * Name of the ConfigMap with the CA certificates. Undefined without TLS, or if each Secret's `ca.crt` is used
+   * instead.
+   */
   readonly trustBundleName: string | undefined;
-  /** Accepted settings that have a risk, the known bugs of the etcd release, and props that the lock file does not have yet. */
+  /** Warnings about valid but risky settings, known bugs in the etcd release, and props not yet in the lock file. */
   readonly warnings: ClusterWarning[];
 
-  /** @throws ConfigError with every invalid key, and an error if the lock file is missing or damaged. */
+  /** @throws ConfigError listing every invalid key, or another error if the lock file is missing or damaged. */
   constructor(scope: Construct, id: string, props: EtcdClusterProps = {}) {
     super(scope, id);
     const { objects, missing, outputs, warnings, notices } = renderProps(props, Chart.of(this).namespace);

@@ -18,9 +18,9 @@ interface Schema {
 const IF_NEWER = "If your Kubernetes is newer and accepts it, pass --no-validate (in a cdk8s app: `validate: false`)";
 
 /**
- * Checks the Kubernetes objects that the config passes on. A preview does not need this, because it asks the API server.
+ * Validates the Kubernetes fields that the config passes through. A Pulumi preview asks the API server instead.
  *
- * @throws ConfigError with every field that does not fit the schema of Kubernetes
+ * @throws ConfigError listing every field that does not match the Kubernetes schema
  */
 export function validateKubernetesFields(spec: EtcdSpec): void {
   const keys = (jsonSchema() as Schema).properties!.config!.properties!;
@@ -28,7 +28,7 @@ export function validateKubernetesFields(spec: EtcdSpec): void {
   if (problems.length > 0) throw new ConfigError(problems.map(withoutContents));
 }
 
-/** The schema of the config marks the keys that hold such objects. They have the same paths in the spec. */
+/** The config schema marks the keys that hold Kubernetes types. They have the same paths in the spec. */
 function inConfig(schema: Schema | undefined, value: unknown, path: string): ConfigProblem[] {
   if (!schema) return [];
   const type = schema[KUBERNETES_TYPE]?.split(".").at(-1);

@@ -11,7 +11,7 @@ const NOTE = "pulumi-etcd-update writes this file. Commit it, and do not edit it
 export class LockFileError extends Error {
   override readonly name = "LockFileError";
 
-  /** `isDamaged`: whether nothing is lost if the file is written again. */
+  /** `isDamaged`: whether the file can be rewritten without losing anything. */
   constructor(
     path: string,
     what: string,
@@ -68,7 +68,7 @@ function parsed(path: string): Record<string, unknown> {
   }
 }
 
-/** A process that is killed leaves the old file or the new one. */
+/** Writes atomically, so a killed process leaves either the old file or the new one. */
 export function writeLock(path: string, lock: Lock): void {
   const content = { note: NOTE, format: FORMAT, digest: digestOf(lock), ...lock };
   mkdirSync(dirname(path), { recursive: true });

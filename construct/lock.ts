@@ -4,25 +4,25 @@ import { type KubeObject, TLS_SETTINGS } from "../manifests";
 import { annotated, NOT_PRUNED } from "./appliers";
 import { asYaml, type Outputs, renderSettled, settledObjects } from "./objects";
 
-/** The content of a lock file: the objects of one cluster, on the stage that its members can work with now. */
+/** The content of a lock file: one cluster's objects, at the stage that its members can currently work with. */
 export interface Lock {
-  /** Tells the cluster from others of its name. */
+  /** Distinguishes the cluster from others with the same name. */
   id: string;
   /** 0 until `pulumi-etcd-update` has changed the file. */
   serial: number;
   /** The digest of the last lock that was applied before this one. */
   parent?: string | undefined;
-  /** The config of the last update that has begun. */
+  /** The config of the most recently started update. */
   spec: EtcdSpec;
-  /** As the last finished update has left them. */
+  /** The outputs of the last finished update. */
   outputs: Outputs;
   objects: KubeObject[];
 }
 
-/** Annotation of every locked object. It shows that the object was applied, whatever the user's patches have made of it. */
+/** An annotation on every object from the lock. It shows that the object was applied, even if the user has patched it. */
 export const LOCKED = "pulumi-etcd/locked";
 
-/** The order of keys does not count, because formatters may sort them. */
+/** Ignores key order, because formatters may sort keys. */
 export function digestOf(value: unknown): string {
   const sorted = (_key: string, each: unknown): unknown =>
     each && typeof each === "object" && !Array.isArray(each)
@@ -31,7 +31,10 @@ export function digestOf(value: unknown): string {
   return createHash("sha256").update(JSON.stringify(value, sorted)).digest("hex").slice(0, 16);
 }
 
-/** The objects to apply. The bootstrap ConfigMap stands for the whole lock, so that every change of the file shows in the cluster. */
+/**
+ * The objects to apply. The bootstrap ConfigMap carries the digest of the whole lock, so that every change to the file
+ * is visible in the cluster.
+ */
 export function markedObjects(lock: Lock): KubeObject[] {
   return lock.objects.map((object) =>
     annotated(object, { [LOCKED]: `${lock.id}/${digestOf(isBootstrap(object, lock.spec) ? lock : object)}` }),
@@ -56,15 +59,15 @@ export function withBootstrap(lock: Lock, data: unknown): Lock {
   return { ...lock, objects: lock.objects.map((each) => (isBootstrap(each, lock.spec) ? { ...each, data } : each)) };
 }
 
-/** An object as the lock has it. */
+/** Converts an object to the form that the lock stores. */
 export function forLock(rendered: KubeObject): KubeObject {
   const object = asYaml(rendered);
   const tls = rendered.metadata.annotations?.[TLS_SETTINGS];
   if (tls !== undefined) return annotated(object, { [TLS_SETTINGS]: tls });
-  // They hold the data and the snapshots.
+  // Never prune these: they hold the data and the snapshots.
   if (object.kind === "Namespace" || object.kind === "PersistentVolumeClaim") return annotated(object, NOT_PRUNED);
   if (object.kind !== "Certificate") return object;
-  // Argo CD 2 takes every object for its own whose label app.kubernetes.io/instance has the name of the Application.
+  // Protect the Secret: Argo CD 2 claims every object whose app.kubernetes.io/instance label matches the Application.
   const spec = object.spec as { secretTemplate: { annotations?: object } };
   const secretTemplate = { ...spec.secretTemplate, annotations: { ...NOT_PRUNED, ...spec.secretTemplate.annotations } };
   return { ...object, spec: { ...spec, secretTemplate } };

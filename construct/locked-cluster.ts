@@ -13,7 +13,7 @@ import { digestOf, firstLock, isBootstrap, type Lock, markedObjects } from "./lo
 import { missingLock, readLock, writeLock } from "./lock-file";
 import { missingObjects, outputsOf, type Rendered, trustOf } from "./objects";
 
-/** What a cdk8s app or a stack file says of a cluster that has a lock file. */
+/** The definition of a cluster with a lock file, from a cdk8s app or a stack file. */
 export interface LockedSource {
   /** The path of the lock file. */
   lock: string;
@@ -24,13 +24,13 @@ export interface LockedSource {
   validate: boolean;
 }
 
-/** Environment variable: a file to which the construct appends its `LockedSource`, one line each. */
+/** An environment variable naming a file to which each construct appends its `LockedSource` as one line. */
 export const SOURCES_FILE = "PULUMI_ETCD_SOURCES";
 
-/** `running`: its version stays unless the config names another. `new`: the cluster gets the default version. */
+/** Parses the config. If it names no version, the `running` spec's version is kept; a `"new"` cluster gets the default. */
 export function wantedConfig(source: LockedSource, running: EtcdSpec | "new" | undefined): ParsedConfig {
   const { config, chartNamespace: namespace } = source;
-  // The app creates the namespace of its chart, if anybody does.
+  // Creating the chart's namespace is up to the app.
   const inherits = config.namespace === undefined && namespace !== undefined;
   const placed = inherits ? { ...config, namespace, createNamespace: config.createNamespace ?? false } : config;
   const isPinned = config.version != null || config.image != null || running === "new";
@@ -95,7 +95,10 @@ function* noticesOf(
   if (isNew && lock?.serial) yield problem("new", true, "has no effect, because the cluster exists", "Remove it");
 }
 
-/** Applications get new endpoints when the members serve them. They may name a Secret earlier, because their pods wait for it. */
+/**
+ * Applications get new endpoints only once the members serve them. They get new Secret names earlier, because their
+ * pods wait for the Secret.
+ */
 function outputsDuring({ outputs }: Lock, spec: EtcdSpec): Lock["outputs"] {
   const coming = outputsOf(spec, !outputs.clientSecretName && spec.tls !== undefined);
   return {

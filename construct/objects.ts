@@ -44,7 +44,7 @@ export function settledObjects(spec: EtcdSpec, trusted: string | undefined): Cha
   };
 }
 
-/** Only the running cluster tells whether a change of the CA is paused, and so which Secret the members mount. */
+/** Only the running cluster shows whether a CA rotation is paused, and so which Secret the members mount. */
 function refusePause({ tls }: EtcdSpec): void {
   if (!tls?.pauseCAChange) return;
   const rule = "needs a command that reads from the cluster how far the change has got";
@@ -53,8 +53,9 @@ function refusePause({ tls }: EtcdSpec): void {
 }
 
 /**
- * All objects of a cluster, in an order in which they can be applied. `isNew`: members without data form a new cluster.
- * Otherwise they do not start, so that none can return without its data. `withTls`: the former spec while TLS is being removed.
+ * All objects of a cluster, in an order in which they can be applied. With `isNew`, members without data form a new
+ * cluster. Otherwise they do not start, so that no member can rejoin without its data. `withTls`: the previous spec
+ * while TLS is being removed.
  */
 export function allObjects(spec: EtcdSpec, changing: ChangingObjects, isNew = false, withTls = spec): KubeObject[] {
   const bootstrap = isNew ? openBootstrap(spec, finalStage(spec).peer) : closedBootstrap(spec);
@@ -93,7 +94,7 @@ function hasCaInSecrets({ tls }: EtcdSpec): boolean {
   return tls?.issuer !== undefined && tls.trustedCAs.length === 0;
 }
 
-/** Its pods take the CA from a Secret that they mount anyway, in the place of the trust bundle. */
+/** Makes the object's pods read the CA from a Secret that they already mount, instead of from the trust bundle. */
 function trustingSecret(object: KubeObject, spec: EtcdSpec): KubeObject {
   const { secretName } = certificateOf(spec.tls, object.kind === "CronJob" ? "client" : "peer")!;
   const replaced = (_key: string, value: { configMap?: { name: string } } | null): unknown => {
@@ -107,7 +108,7 @@ function trustingSecret(object: KubeObject, spec: EtcdSpec): KubeObject {
   return JSON.parse(JSON.stringify(object, replaced)) as KubeObject;
 }
 
-/** Without the notes for Pulumi and for the engine, which nobody reads here. Those in the member template stay. */
+/** Removes the annotations for Pulumi and the engine, which nothing reads here. The pod template keeps its own. */
 function withoutPulumi(object: KubeObject): KubeObject {
   const { annotations = {}, ...metadata } = object.metadata;
   const others = Object.entries(annotations).filter(([key]) => !/^pulumi(\.com|-etcd)\//.test(key));
@@ -149,7 +150,7 @@ export function trustOf({ tls }: EtcdSpec, ca: string | undefined): string | und
   return normalizeTrust([ca, ...tls.trustedCAs.flatMap((each) => ("pem" in each ? [each.pem] : []))].join("\n"));
 }
 
-/** The key with which the members of a new cluster would begin without its data. */
+/** The key, if any, that asks for existing data, which a new cluster rendered as YAML would start without. */
 export function foreignDataKey({ migrate, backup }: EtcdSpec): string | undefined {
   return migrate ? "migrate" : backup?.restore && "backup.restore";
 }
@@ -173,14 +174,14 @@ export function outputsOf(spec: EtcdSpec, hasBundle = spec.tls !== undefined): O
   };
 }
 
-/** All that the construct and `pulumi-etcd-synth` give to their user. */
+/** The result of the construct and of `pulumi-etcd-synth`. */
 export interface Rendered {
   objects: KubeObject[];
   missing: MissingObject[];
   outputs: Outputs;
 }
 
-/** From the config alone. `trusted`: the trust bundle, PEM, if it is known. */
+/** Renders from the config alone, without a lock file. `trusted`: the trust bundle, PEM, if it is known. */
 export function renderSettled(spec: EtcdSpec, trusted: string | undefined, isNew: boolean): Rendered {
   const objects = allObjects(spec, settledObjects(spec, trusted), isNew);
   const missing = missingObjects(spec, trusted);

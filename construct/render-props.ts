@@ -24,10 +24,10 @@ interface Props {
   validate?: boolean | undefined;
 }
 
-/** What the construct makes of its props. It prints the notices, and has the warnings as a property. */
+/** Renders the construct's props. The construct prints the notices, and exposes the warnings as a property. */
 export function renderProps(props: Props, chartNamespace: string | undefined): LockedRendering {
   const { ca, new: isNew = false, validate = true, lock, ...config } = props;
-  // From JavaScript, the text "false" would leave the bootstrap open.
+  // In JavaScript, the string "false" is truthy, and would let members without data form a new cluster.
   if (typeof isNew !== "boolean")
     throw new ConfigError([problem("new", isNew, "must be true or false", "Write it without quotes")]);
   const pem = ca === undefined ? undefined : orFault(() => readCas(ca));
@@ -39,7 +39,7 @@ export function renderProps(props: Props, chartNamespace: string | undefined): L
   const source = { lock: resolve(lock), config, ca: pem, chartNamespace, validate };
   const asked = process.env[SOURCES_FILE];
   if (asked) appendFileSync(asked, `${JSON.stringify(source)}\n`);
-  // The command only asks for the props, so nothing is created and nobody is told to run it.
+  // If `pulumi-etcd-update` is only collecting the props, create no lock file and do not tell the user to run it.
   const rendered = withBugs(renderLocked(source, isNew && !asked));
   return asked ? { ...rendered, notices: [] } : { ...rendered, warnings: [...rendered.warnings, ...rendered.notices] };
 }
@@ -69,7 +69,7 @@ function renderUnlocked(config: Record<string, unknown>, options: Unlocked): Loc
   return { ...rendered, spec, warnings: [...warnings, ...misplaced], notices: [UNLOCKED, ...misplaced] };
 }
 
-/** It is not among the warnings, for which released apps may fail their synthesis. */
+/** A notice rather than a warning, because existing apps may fail their synthesis on any warning. */
 export const UNLOCKED = problem(
   "lock",
   undefined,
@@ -77,7 +77,10 @@ export const UNLOCKED = problem(
   "Use a lock file, as in docs/gitops.md#move-a-running-cluster-to-a-lock-file",
 );
 
-/** Without a lock file, nothing tells whether the cluster runs already, so it cannot move to the chart's namespace. */
+/**
+ * Without a lock file, there is no way to know whether the cluster already runs, so it cannot take the chart's
+ * namespace.
+ */
 function otherNamespace({ namespace }: EtcdSpec, ofChart: string | undefined): ConfigProblem[] {
   if (ofChart === undefined || ofChart === namespace) return [];
   const rule = `is not set, so the cluster is in the namespace ${namespace}, and not in ${ofChart} like its chart`;

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 
-/** By byte order mark. Windows PowerShell writes UTF-16, and Pulumi reads it. */
+/** Encodings by byte order mark. Windows PowerShell writes UTF-16, and Pulumi accepts it. */
 const ENCODINGS: Record<string, string> = { fffe: "utf-16le", feff: "utf-16be" };
 
 export function readDecoded(path: string): string {

@@ -1,14 +1,17 @@
-/* The public types. This file imports nothing, because a cdk8s project checks every declaration that it reaches with its own settings. */
+/*
+ * The public types. This file imports nothing, because a cdk8s project type-checks every declaration that it reaches
+ * with its own compiler settings.
+ */
 
-/** An object that the cluster needs, but whose content only the cluster or the Pulumi state has. */
+/** An object that the members need, but whose content exists only in Kubernetes or in the Pulumi state. */
 export interface MissingObject {
   kind: "ConfigMap" | "Secret";
   name: string;
-  /** What it must hold, and where that comes from, to follow `It`. */
+  /** What the object must contain and where that comes from. It completes a sentence that starts with "It". */
   why: string;
 }
 
-/** An accepted setting that has a risk. */
+/** A setting that is valid but risky. */
 export interface ClusterWarning {
   /** The key, such as `etcd:tls.certificates[1].duration`. */
   path: string;

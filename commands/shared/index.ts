@@ -3,7 +3,7 @@ import { ConfigError } from "../../config";
 import { LockFileError } from "../../construct/lock-file";
 import { readDecoded } from "../../construct/text-file";
 
-/** What the user has to correct. The command prints the message without a stack trace. */
+/** An error that the user must fix. The command prints the message without a stack trace. */
 export class UserError extends Error {
   override readonly name = "UserError";
 }

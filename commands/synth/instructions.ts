@@ -20,7 +20,7 @@ export function stageText({ folder, before, after }: WalkStage): string {
   return [`# ${folder}`, "", ...steps.map((step, index) => `${index + 1}. ${step}`), ""].join("\n");
 }
 
-/** How to carry out a walk, as Markdown. */
+/** Instructions for applying the stages of `--walk`, as Markdown. */
 export function walkText({ from, to, stages, notes }: Walk): string {
   if (stages.length === 0) return "Nothing changes: the members keep running as they are.\n";
   const list = stages.map(({ folder }) => `- [${folder}](${folder}/README.md)`);
@@ -56,7 +56,7 @@ exchange the two. The leadership goes to the member that restarted first, and on
 Otherwise the others cannot renew leases, and applications lose their locks.`;
 }
 
-/** Members on the stage `bridge` answer both commands. */
+/** Members at the `bridge` stage respond to both commands. */
 function statusCommands(from: EtcdSpec, to: EtcdSpec): string {
   const http = `\`\`\`\n${etcdctl(from, "http")} endpoint status -w table\n\`\`\``;
   const https = `\`\`\`\n${etcdctl(to, "https")} endpoint status -w table\n\`\`\``;
@@ -145,7 +145,7 @@ function addServiceText(spec: EtcdSpec): string {
   return `\`etcdctl member update ID --peer-urls=${withPeerService(spec, 0, [own]).join(",")}\`, for the leader last. If another member logs \`prober detected unhealthy status\` within 10 s, register only the second URL again, and stop`;
 }
 
-/** etcdctl in the first member's pod, for all members. */
+/** An etcdctl command that runs in the first member's pod and addresses all members. */
 function etcdctl(spec: EtcdSpec, scheme: Scheme): string {
   const urls = Array.from({ length: spec.replicas }, (_, ordinal) => clientUrl(spec, ordinal, scheme));
   const files = `--cacert=${TRUST_PATH}/${TRUST_BUNDLE_KEY} --cert=${SERVER_PATH}/tls.crt --key=${SERVER_PATH}/tls.key`;

@@ -21,7 +21,7 @@ export function stackSource(path: string, { lock, ca, "no-validate": skips }: Op
   };
 }
 
-/** Deletes the files of objects that have left the lock, or the next apply would bring them back. Returns the other files. */
+/** Deletes the files of objects removed from the lock, which the next apply would recreate. Returns the other files. */
 export function deleteRemoved(leftovers: string[], [object]: KubeObject[]): string[] {
   const mark = new RegExp(`^    ${LOCKED}: ${lockIdOf(object)}/`, "m");
   const removed = leftovers.filter((file) => mark.test(readFileSync(file, "utf8")));

@@ -3,7 +3,7 @@ import type { EtcdSpec } from "../../config";
 import { type KubeObject, renderRestoreByHand } from "../../manifests";
 import { UserError } from "../shared";
 
-/** The name becomes part of a script. */
+/** Strict, because the name becomes part of a shell script. */
 const SNAPSHOT = /^\w[\w.-]*\.db$/;
 
 /** The objects of `--restore`. Throws `UserError`. */
@@ -17,7 +17,7 @@ export function restoreObjects(spec: EtcdSpec, snapshot: string): KubeObject[] {
   return renderRestoreByHand(spec, { snapshot, id: randomBytes(4).toString("hex") });
 }
 
-/** The objects of `--stopped`. A tool that heals drift would undo `kubectl scale`. */
+/** The objects for `--stopped`. A GitOps tool that corrects drift would undo `kubectl scale`. */
 export function withoutMembers(objects: KubeObject[], { workload }: EtcdSpec): KubeObject[] {
   return objects.map((object) =>
     object.kind === workload.kind ? { ...object, spec: { ...(object.spec as object), replicas: 0 } } : object,

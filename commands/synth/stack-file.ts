@@ -11,12 +11,15 @@ import { readText, UserError } from "../shared";
 
 const PREFIX = "etcd:";
 
-/** The validated config of a stack file, as `pulumi up` reads it but for the default version. Throws `ConfigError` or `UserError`. */
+/**
+ * Reads and validates a stack file as `pulumi up` does, except for the default version. Throws `ConfigError` or
+ * `UserError`.
+ */
 export function readStackFile(path: string): EtcdSpec {
   return parseSpec(withStatelessVersion(rawConfig(path))).spec;
 }
 
-/** The config that a cluster runs with, which need not be valid any more. `nextPath`: the file of the one that follows. */
+/** Reads the config that a cluster currently runs with, which may no longer be valid. `nextPath`: the new config's file. */
 export function readFormerStackFile(path: string, nextPath: string): ReturnType<typeof parseFormerSpec> {
   return parseFormerSpec(withStatelessVersion(rawConfig(path)), withStatelessVersion(rawConfig(nextPath)));
 }
@@ -63,7 +66,7 @@ function parsed(path: string): unknown {
   }
 }
 
-/** Pulumi writes a secret as a map with the key `secure`, at any depth. */
+/** Pulumi writes a secret as a map with a `secure` key, at any depth. */
 function hasSecret(value: unknown): boolean {
   if (Array.isArray(value)) return value.some(hasSecret);
   if (!isMap(value)) return false;

@@ -3,7 +3,7 @@ import { type EtcdSpec, PemError, readCas } from "../../config";
 import { trustOf } from "../../construct/objects";
 import { UserError } from "../shared";
 
-/** As `trustOf`, with the CAs in a file. */
+/** Like `trustOf`, but reads the CAs from a file. */
 export function trustedCas(spec: EtcdSpec, path: string | undefined): string | undefined {
   return spec.tls && path !== undefined ? trustOf(spec, casIn(path)) : undefined;
 }
@@ -16,7 +16,7 @@ export function casIn(path: string): string {
   }
 }
 
-/** What the file must contain as well, because only the Kubernetes cluster has it. */
+/** The sources of other CAs that the file must also contain, because only the Kubernetes cluster has them. */
 export function furtherCas({ tls }: EtcdSpec): string[] {
   return (tls?.trustedCAs ?? []).flatMap((ca) => {
     if ("pem" in ca) return [];

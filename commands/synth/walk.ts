@@ -4,7 +4,7 @@ import { allObjects, settledObjects } from "../../construct/objects";
 import { type KubeObject, objectKey, recordedClaimMetadata, withResets } from "../../manifests";
 import { outlineUpdate, type PlanStep } from "../../rollout";
 
-/** One folder of a walk: all objects of the cluster, and what people do before and after they are applied. */
+/** One directory written by `--walk`: all objects of the cluster, and the manual steps before and after applying them. */
 export interface WalkStage {
   /** Such as `2-bridge`. */
   folder: string;
@@ -19,13 +19,13 @@ export interface Cas {
   to: string | undefined;
 }
 
-/** The way from one config to another. */
+/** The stages that lead from one config to another. */
 export interface Walk {
   from: EtcdSpec;
   to: EtcdSpec;
   cas: Cas;
   stages: WalkStage[];
-  /** What the preview says of the consequences. */
+  /** The notes about consequences that a preview would print. */
   notes: string[];
 }
 
@@ -54,7 +54,7 @@ export async function planRestarts(from: EtcdSpec, to: EtcdSpec, cas: Cas): Prom
   return { from, to, cas, stages: numbered, notes: [...outline.notes, ...claimTemplateNotes(from, numbered)] };
 }
 
-/** YAML is rendered without the live workload, so it cannot keep the first claim template as an update does. */
+/** YAML is rendered without the live workload, so it cannot keep the original volume claim template as an update does. */
 function claimTemplateNotes(from: EtcdSpec, stages: WalkStage[]): string[] {
   const {
     name,
@@ -70,7 +70,7 @@ function claimTemplateNotes(from: EtcdSpec, stages: WalkStage[]): string[] {
   ];
 }
 
-/** Whether members restart depends on the CAs, as long as they use TLS before and after. */
+/** Requires both sets of CAs if TLS is on before and after, because they decide whether the members restart. */
 function assertCas(from: EtcdSpec, to: EtcdSpec, cas: Cas): void {
   const { issuerChanged } = classify(from, to);
   if (!from.tls || !to.tls || (cas.from !== undefined && cas.to !== undefined)) return;

@@ -13,7 +13,7 @@ const STEPS_LANE = 54;
 /** Longer names are cut at the beginning, because the members differ at the end. */
 const NAME_LENGTH = 24;
 
-/** Passes whose label is their purpose. */
+/** Longer captions for the rolling restarts that are labelled by their purpose. */
 const PURPOSES: Record<string, string> = {
   widen: "widen: trust the new CA, too",
   settle: "settle: drop the old CA",
@@ -38,7 +38,7 @@ export function chart(model: Model, writes: Write[] | undefined): string {
   ].join("\n");
 }
 
-/** The bars of the members and the arrows between them, and where they end. */
+/** Draws the members' bars and the arrows between them. `below`: the y position where they end. */
 export function memberRows(model: Model, scale: Scale): { rows: string[]; below: number } {
   const bars = model.members.flatMap((member, row) => memberRow(member, scale, middle(row)));
   return { rows: [...bars, ...moves(model, scale)], below: AXIS + model.members.length * ROW };
@@ -93,7 +93,7 @@ function memberRow({ name, leads, restarts }: Member, scale: Scale, y: number): 
   ];
 }
 
-/** Inside the period, before a restart covers it. */
+/** Placed in the leader's bar, before any restart that overlaps it. */
 function leaderLabel(span: Span, restarts: Span[], scale: Scale, y: number): string {
   const restart = restarts.find(({ from, to }) => to > span.from && from < span.to);
   const [x, width] = extent(scale, { from: span.from, to: restart?.from ?? span.to });
@@ -102,7 +102,7 @@ function leaderLabel(span: Span, restarts: Span[], scale: Scale, y: number): str
     : `<text class="in-leader" x="${round(x + 8)}" y="${y + 4}">leader</text>`;
 }
 
-/** In the bar if it is wide enough, else next to it if the next bar leaves room. */
+/** Placed in the bar if it is wide enough, or else next to it if there is space before the next bar. */
 function restartLabel(span: Span, bars: Span[], scale: Scale, y: number): string {
   const [x, width] = extent(scale, span);
   const text = took(span);
@@ -141,7 +141,7 @@ function otherSteps({ steps, passes, from, to }: Model, scale: Scale, top: numbe
     const title = `${clock(step.from)}: ${step.text}: ${took(step)}`;
     return `<rect class="other" x="${x}" y="${top + 10}" width="${width}" height="10"><title>${escaped(title)}</title></rect>`;
   });
-  // The pass has its own label above.
+  // The rolling restart has its own label above.
   const withoutPass = (text: string) => {
     const pass = passes.find(({ label }) => text.startsWith(`${label}: `));
     return pass ? text.slice(pass.label.length + 2) : text;
@@ -159,7 +159,7 @@ function otherSteps({ steps, passes, from, to }: Model, scale: Scale, top: numbe
   ];
 }
 
-/** Position and width. Also a short period is visible. */
+/** Position and width. The minimum width keeps short periods visible. */
 function extent(scale: Scale, { from, to }: Span): [x: number, width: number] {
   const x = scale.x(from);
   return [x, Math.max(round(scale.x(to) - x), 2)];

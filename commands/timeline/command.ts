@@ -20,7 +20,7 @@ update waited for.
 
 /** The streams of the command. */
 export interface PipedStreams extends Streams {
-  /** What is piped into the command; undefined if that is nothing. */
+  /** The piped input; undefined if nothing is piped in. */
   input(): Promise<string> | undefined;
 }
 

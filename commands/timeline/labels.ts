@@ -10,7 +10,7 @@ const WIDTHS: [RegExp, number][] = [
   [/[A-Z]/, 0.79],
 ];
 
-/** The room that a label needs. The viewer chooses the font, so it cannot be measured. */
+/** Estimates the width of a label. It cannot be measured, because the viewer chooses the font. */
 export function textWidth(text: string, fontSize = 12): number {
   const widths = [...text].map((character) => WIDTHS.find(([kind]) => kind.test(character))?.[1] ?? 1);
   return fontSize * widths.reduce((sum, width) => sum + width, 0);

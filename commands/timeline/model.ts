@@ -22,7 +22,7 @@ export interface Member {
 
 /** What the page shows. */
 export interface Model extends Span {
-  /** The output with the operation. */
+  /** The path of the stack output that holds the operation. */
   path: string;
   operation: LastOperation["operation"];
   /** By ordinal. */
@@ -31,19 +31,19 @@ export interface Model extends Span {
   steps: Step[];
   /** Changes of the leader. */
   moves: { at: number; from: string; to: string }[];
-  /** Whether the record has no times, so that these are estimates. */
+  /** Whether the times are estimates, because the record has no timeline. */
   estimated: boolean;
 }
 
 /** What the update did while no recorded step was under way. */
 const BETWEEN = {
-  /** The steps for a new CA come before the certificates, and the other steps after them. */
+  /** The steps that add a new CA run before the certificates are updated, and the other steps afterwards. */
   resources: "Pulumi updates the certificates and other resources",
   restart: "wait until the cluster is healthy",
   end: "check that nothing is left to do",
 };
 
-/** Shorter times are not worth a line. */
+/** Shorter gaps are not shown. */
 const GAP_MS = 1000;
 
 export function modelOf({ path, operation: last, members }: Found): Model {
@@ -106,7 +106,7 @@ function isLong({ from, to }: Span): boolean {
   return to - from >= GAP_MS;
 }
 
-/** Nobody looked before the first leader was seen. It probably led from the beginning. */
+/** The first leader observed is assumed to have led from the start. */
 function leadersOf({ leaders }: Timeline, { from, to }: Span): (Span & { member: string })[] {
   return leaders.map(({ member, since }, index) => {
     const next = leaders[index + 1];
@@ -114,7 +114,7 @@ function leadersOf({ leaders }: Timeline, { from, to }: Span): (Span & { member:
   });
 }
 
-/** In records of earlier releases, only the text of a step has its pass: `pass 1/2: restart etcd-0`. */
+/** In records from earlier releases, only a step's text names its rolling restart: `pass 1/2: restart etcd-0`. */
 function passesOf(steps: Step[]): Model["passes"] {
   const labels = new Set(steps.flatMap(({ restart }) => (restart ? [restart.pass] : [])));
   const isEarlier = steps.every(({ pass }) => pass === undefined);

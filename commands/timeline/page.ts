@@ -22,10 +22,10 @@ const TITLES: Record<Model["operation"], string> = {
 const ESTIMATED =
   "This operation was recorded by an earlier release, without times. The order of the steps and the duration of restarts are exact, all other times are estimates. Restarts that came before new certificates are missing.";
 
-/** The whole page. It loads nothing. */
+/** The whole page, with no external resources. */
 export function page(model: Model, writes?: Write[]): string {
   const isEmpty = model.steps.length === 0;
-  // Without steps, the time says nothing about the members: new ones start later.
+  // Omit the duration if there are no steps. It would be misleading, because new members start only afterwards.
   const title = `${TITLES[model.operation]}${isEmpty ? "" : ` in ${duration(model.to - model.from)}`}`;
   const until = `${clock(model.from)} to ${clock(model.to)} UTC`;
   return `<!doctype html>

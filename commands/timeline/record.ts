@@ -46,17 +46,17 @@ const members = z.object({ members: z.array(z.object({ name: z.string() })) });
 
 /** The operation of one cluster in the outputs of a stack. */
 export interface Found {
-  /** Its output, such as `orders.lastOperation`; empty if the input is the operation itself. */
+  /** The path of the output, such as `orders.lastOperation`; empty if the input is the operation itself. */
   path: string;
   operation: LastOperation;
-  /** The members that the output next to it names, including those that did not restart. */
+  /** The names from the sibling `members` output, including members that did not restart. */
   members: string[];
 }
 
 /**
- * Finds the operation in the outputs of a stack, which a program may export by any name.
+ * Finds the operation in a stack's outputs, where a program may export it under any name.
  *
- * @param path The output to take. Required if there are operations of several clusters.
+ * @param path The output to use. Required if the outputs contain the operations of several clusters.
  */
 export function findOperation(text: string, path?: string): Found {
   const outputs = parse(text);

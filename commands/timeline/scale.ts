@@ -26,7 +26,7 @@ export class Scale {
     return round(Math.min(Math.max(x, this.left), this.right));
   }
 
-  /** Times with a label, at least `gap` apart in the picture. */
+  /** The times of the axis labels, at least `gap` apart in the picture. */
   ticks(gap: number): number[] {
     const { from, to } = this.span;
     const step = STEPS.find((each) => each * this.perMs >= gap) ?? to - from + 1;

@@ -3,8 +3,8 @@ import type { LastOperation, Timeline } from "../../components/state/outputs";
 const MOVE = /: move leadership from (\S+) to (\S+)$/;
 
 /**
- * The timeline of an operation of an earlier release, which recorded only how long each restart took. The rest of the
- * time is divided among the other steps.
+ * Estimates the timeline of an operation from an earlier release, which recorded only the duration of each restart. The
+ * remaining time is divided evenly among the other steps.
  */
 export function estimate({ steps, restarts, durationMs, completedAt }: LastOperation): Timeline {
   const left = [...restarts];

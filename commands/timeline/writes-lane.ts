@@ -3,7 +3,7 @@ import { whole } from "./text";
 import { slowest, type Write } from "./writes";
 
 const HEIGHT = 96;
-/** Each column shows the slowest write that was started in its time. */
+/** The width of a column. Each column shows the slowest write that started in its interval. */
 const COLUMN = 3;
 const TOPS = [10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 60_000];
 

@@ -12,7 +12,7 @@ const line = z.object({
 export interface Write {
   /** When it was started, in milliseconds since 1970. */
   at: number;
-  /** Time until it was acknowledged or has failed. */
+  /** The time until it was acknowledged or failed. */
   ms: number;
   ok: boolean;
 }
@@ -25,7 +25,7 @@ export function writesDuring({ from, to }: Span, text: string, file: string): Wr
   throw new UserError(`${file}: no write was started during the operation, from ${start} to ${end}`);
 }
 
-/** The longest duration. The log may be too long for the arguments of `Math.max`. */
+/** The longest duration. A long log would exceed the argument limit of `Math.max`. */
 export function slowest(writes: Write[]): number {
   return writes.reduce((longest, { ms }) => Math.max(longest, ms), 0);
 }

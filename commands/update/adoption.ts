@@ -16,8 +16,9 @@ import {
 import type { UpdateRecord } from "./record";
 
 /**
- * The first lock of a running cluster, from the config that it was rendered from. If TLS was added or removed by applying YAML,
- * the lock has the template that fits the members' registered peer URLs, and the update goes on from there.
+ * Builds the first lock of a running cluster from the config that it was rendered from. If TLS was added or removed by
+ * applying YAML, the lock gets the template that matches the members' registered peer URLs, and the update continues
+ * from there.
  */
 export async function adopt(
   cluster: KubeCluster,
@@ -88,8 +89,9 @@ async function registeredScheme(cluster: KubeCluster, pods: LivePod[]): Promise<
 }
 
 /**
- * Marks the volumes as a finished update does, because the repair of a changed CA restarts no member on an unmarked one. A member
- * has its data if it serves, or if it runs although the bootstrap settings let none start without data.
+ * Marks the volumes as a finished update does, because the repair after a CA's key changes does not restart a member on
+ * an unmarked volume. A member has its data if it is serving, or if it runs although the bootstrap settings prevent a
+ * start without data.
  */
 export async function markVolumesWithData(cluster: KubeCluster): Promise<void> {
   const { spec } = cluster;

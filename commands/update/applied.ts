@@ -14,7 +14,7 @@ import {
 /** The kinds that members depend on. Users may leave the others out of their chart, or patch them away. */
 const AWAITED = ["StatefulSet", "PetSet", "ConfigMap", "Service", "Certificate", "Issuer"];
 
-/** The objects of a lock that the cluster lacks, or has from another lock. `among`: their keys, if others need not be read. */
+/** The lock's objects that are missing in the cluster or come from another lock. `among`: check only these keys. */
 export async function unapplied(kube: KubePort, lock: Lock, among?: string[]): Promise<string[]> {
   const awaited = markedObjects(lock).filter(
     (each) => AWAITED.includes(each.kind) && (among?.includes(objectKey(each)) ?? true),
@@ -25,9 +25,9 @@ export async function unapplied(kube: KubePort, lock: Lock, among?: string[]): P
 
 function isApplied(wanted: KubeObject, live: KubeObject | undefined, lock: Lock): boolean {
   if (live?.metadata.annotations?.[LOCKED] !== wanted.metadata.annotations![LOCKED]) return false;
-  // `new` opens the bootstrap settings of the first lock.
+  // With `new`, the first lock is applied with open bootstrap settings, so its data may differ.
   if (lock.serial === 0 && isBootstrap(wanted, lock.spec)) return true;
-  // Changes by hand keep the annotation.
+  // Manual edits keep the annotation, so compare the content too.
   const replicas = (object: KubeObject): unknown => (object.spec as { replicas?: number } | undefined)?.replicas;
   return contains(live!.data, wanted.data) && same(replicas(live!), replicas(wanted));
 }

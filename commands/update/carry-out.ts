@@ -27,8 +27,9 @@ import { type Plan, secretsOf } from "./plan";
 import { type UpdatePorts, viewOf } from "./ports";
 
 /**
- * Runs the engine in the order of a Pulumi program's resources. As there, each half is previewed right before it, because only
- * previews run the checks. `plan`: absent if the user has had time to change the cluster since.
+ * Runs the engine in the same order as the resources of a Pulumi program. As with Pulumi, each half is previewed right
+ * before it runs, because only previews run the checks. `plan`: absent if the cluster may have changed since it was
+ * made.
  */
 export async function carryOut(
   ports: UpdatePorts,
@@ -67,7 +68,7 @@ export async function carryOut(
   });
 }
 
-/** Members trust the new CA before any certificate is requested from it. Returns what was done for that, if anything. */
+/** Makes members trust the new CA before any certificate is requested from it. Returns a record of the steps, if any. */
 async function runFirstHalf(
   cluster: Cluster<UpdatePorts>,
   pipeline: Pipeline,
@@ -92,7 +93,7 @@ async function verify(cluster: KubeCluster, previous: EtcdSpec): Promise<void> {
   if (await reconcilePeerServices(cluster, members, previous, undefined)) await verifyMembership(cluster, false);
 }
 
-/** Each release checks that the Secret is ours, that its Certificate is gone, and that no member mounts it. */
+/** Deletes unused Secrets, each only if it is ours, its Certificate is gone, and no member mounts it. */
 async function releaseUnused(cluster: KubeCluster, earlier: ReturnType<typeof secretsOf>): Promise<void> {
   const { ports, spec } = cluster;
   const kept = secretsOf(spec).map(({ secretName }) => secretName);

@@ -81,7 +81,7 @@ async function updateCluster(args: string[], streams: Streams): Promise<void> {
   } catch (error) {
     if (error instanceof UserError) throw error;
     if (error instanceof LockFileError) throw new UserError(say(error.message));
-    // A stack trace helps only with a fault of this package.
+    // A stack trace is only useful for a bug in this package.
     const isExpectedError =
       error instanceof ConfigError || error instanceof Refusal || codeOf(error) !== "ETCD_UNEXPECTED";
     throw isExpectedError ? new UserError(say(failureText(error))) : error;
@@ -108,7 +108,7 @@ function sourceOf(values: Values): LockedSource {
     throw new UserError("--ca and --no-validate need --stack. A cdk8s app has the props ca and validate");
   const { sources, failure } = readApp(app);
   const [source, other] = sources.filter((each) => lock === undefined || each.lock === resolve(lock));
-  // The app fails for a lock file or props that are wrong, which the update explains better.
+  // If the app failed on an invalid lock file or invalid props, continue: the update explains these errors better.
   if (failure && !(source && source === sources.at(-1) && /LockFileError|ConfigError/.test(failure)))
     throw new UserError(failure);
   const all = sources.map((each) => relative(".", each.lock)).join(", ");

@@ -4,7 +4,7 @@ import { isBootstrap, type Lock, workloadOf } from "../../construct/lock";
 import { CLIENT_STAGE, FIELD_MANAGER, type KubeObject, OWNER, renderCertificates } from "../../manifests";
 import { type KubePort, labellingPort, overriding, type Right, restartRights } from "../../rollout";
 
-/** The engine demands an owner. The YAML has none, so that no Pulumi stack offers to adopt the cluster. */
+/** The engine requires an owner. It is not written to the YAML, so that no Pulumi stack offers to adopt the cluster. */
 export const GITOPS = "gitops";
 
 /** The resources that only the user's pipeline writes. */
@@ -26,7 +26,7 @@ export interface LockedObjects {
   put(objects: KubeObject[], change: string): Promise<void>;
 }
 
-/** Kubernetes for the engine. What it writes to an object of the user's YAML goes into the lock file instead. */
+/** The engine's Kubernetes port. Writes to objects in the user's YAML go to the lock file instead of the cluster. */
 export function gitOpsPort(kube: KubePort, spec: EtcdSpec, locked: LockedObjects): KubePort {
   const port = overriding(kube, {
     async apply(object, options) {
@@ -69,7 +69,7 @@ function changeOf(object: KubeObject, spec: EtcdSpec): string | undefined {
 
 function isNeeded({ resource, verb }: Right, spec: EtcdSpec): boolean {
   if (!APPLIED.includes(resource) || verb === "get") return true;
-  // A replacement of a member is recorded in an annotation of the workload.
+  // Member replacement is tracked in an annotation on the workload.
   const patches = spec.rollout.replace !== undefined || restartRights(spec).some((each) => each.resource === resource);
   return verb === "patch" && patches && (resource === "statefulsets" || resource === "petsets");
 }

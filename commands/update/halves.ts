@@ -41,7 +41,7 @@ export interface SecondHalf extends Preview {
   request: RolloutRequest;
 }
 
-/** `settled`: absent if the first half has yet to find the final trust bundle. */
+/** `settled`: the trust bundle at the end of the update; absent if the first half has not determined it yet. */
 export async function previewSecondHalf(
   ports: KubePorts,
   spec: EtcdSpec,

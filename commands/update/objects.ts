@@ -22,7 +22,7 @@ export function supportingObjects(spec: EtcdSpec): KubeObject[] {
   return [...networkObjects(spec), renderDisruptionBudget(spec), ...renderBackupClaim(spec), ...issuer];
 }
 
-/** All objects after an update. Monitoring and backups connect to the members, so they change only now. */
+/** All objects after an update. Monitoring and backups connect to the members, so they change only at the end. */
 export function finalObjects(spec: EtcdSpec, present: KubeObject[], workload?: KubeObject): KubeObject[] {
   const supporting = supportingObjects(spec);
   const isKept = (object: KubeObject): boolean => {

@@ -7,12 +7,12 @@ import type { Operator } from "./ports";
 import { type UpdateRecord, writeRecord } from "./record";
 import type { Start } from "./start";
 
-/** Each look renews the Lease, which expires after 15 s. */
+/** Each poll renews the Lease, which expires after 15 s. */
 const POLL = { firstMs: 100, longestMs: 2000, explainEveryMs: 30_000 };
 
 /**
- * Writes objects through the user's own way of applying: into the lock file, from where they reach the cluster. The record in the
- * cluster follows when they have arrived, so the file is never more than one change ahead of it.
+ * Writes objects to the lock file, from which the user's own pipeline applies them. The record in the cluster is
+ * updated once they have been applied, so the file is never more than one change ahead of it.
  */
 export class Pipeline {
   /** The content of the lock file. */
@@ -20,7 +20,7 @@ export class Pipeline {
   record: UpdateRecord;
   /** The time spent waiting for the user's pipeline, in milliseconds. */
   pausedMs = 0;
-  /** How often the lock file was applied. */
+  /** How many times the lock file was applied. */
   applies = 0;
   /** The objects of the next lock. */
   objects: KubeObject[];
@@ -45,7 +45,7 @@ export class Pipeline {
     await this.deliver(change);
   }
 
-  /** Leaves exactly these objects. */
+  /** Replaces all objects with these, and returns when the cluster has them. */
   async finish(objects: KubeObject[], outputs: Lock["outputs"]): Promise<void> {
     const { serial, spec } = this.lock;
     const byKey = (all: KubeObject[]): object => Object.fromEntries(all.map((each) => [objectKey(each), each]));
@@ -67,14 +67,17 @@ export class Pipeline {
 
   private write(objects: KubeObject[], outputs: Lock["outputs"]): void {
     const { id, serial } = this.lock;
-    // As the construct will read it.
+    // Round-trip through JSON, to get the lock as the construct will read it.
     const next = { id, serial: serial + 1, parent: digestOf(this.record.lock), spec: this.spec, outputs, objects };
     this.lock = JSON.parse(JSON.stringify(next)) as Lock;
     this.objects = this.lock.objects;
     this.operator.writeLock(this.lock);
   }
 
-  /** Has the lock file applied unless the cluster has it. `discarded`: objects of a lock that may have been applied in part. */
+  /**
+   * Has the user's pipeline apply the lock file, unless it is already applied. `discarded`: the objects of an abandoned
+   * lock that may have been partly applied.
+   */
   async deliver(change: string, among?: string[], discarded: KubeObject[] = []): Promise<void> {
     const { lock, record, ports, cluster } = this;
     const left = await cluster.despiteOutage(() => unapplied(ports.kube, lock, among));
@@ -85,7 +88,7 @@ export class Pipeline {
     await this.note({ lock });
   }
 
-  /** It has no deadline of its own, because a review may take days. */
+  /** Waits without a limit unless `--timeout` is set, because a review may take days. */
   private async awaitApplied(change: string, keys: string[]): Promise<void> {
     const { kube, clock, report } = this.ports;
     const { timeoutMs = Number.POSITIVE_INFINITY, server } = this.operator;
@@ -115,7 +118,7 @@ export class Pipeline {
   }
 }
 
-/** The objects as they replace those of a lock. */
+/** Converts objects to their lock form, as replacements for those in `present`. */
 export function asLocked(objects: KubeObject[], present: KubeObject[]): KubeObject[] {
   return objects.map((object) => {
     const former = present.find((each) => objectKey(each) === objectKey(object));

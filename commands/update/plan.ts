@@ -95,7 +95,7 @@ export function secretsOf(spec: EtcdSpec): CertificateSecret[] {
   return [...leaves, ...ca];
 }
 
-/** Throws if the update would overwrite a Secret of somebody else, or could not create its issuer. */
+/** Throws if the update would overwrite someone else's Secret, or could not create its issuer. */
 async function assertOwnNames({ ports, spec }: KubeCluster, previous: EtcdSpec): Promise<void> {
   const [issuer, before] = [ownIssuerOf(spec), ownIssuerOf(previous)];
   const changed =

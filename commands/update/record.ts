@@ -4,17 +4,17 @@ import type { Lock } from "../../construct/lock";
 import { labels } from "../../manifests";
 import type { CertificateSecret, KubePort, LiveWorkload, Named, SecretVersions, TrustFacts } from "../../rollout";
 
-/** What Pulumi would have in its state. It is kept in the cluster, where no revert of a commit reaches it. */
+/** The equivalent of Pulumi's state. It is kept in the cluster, so that reverting a commit does not affect it. */
 export interface UpdateRecord {
   /** The last lock that was applied. */
   lock: Lock;
   /** The config of the last update that has finished. */
   finished: EtcdSpec;
-  /** Whether another one has begun since. */
+  /** Whether another update has started since. */
   isRunning?: true | undefined;
-  /** The Secrets that updates since then may have added. After a revert, they are in no config. */
+  /** The Secrets that unfinished updates may have added. After a revert, no config mentions them. */
   secrets?: CertificateSecret[] | undefined;
-  /** From the last first half. `settled`: the final trust bundle, PEM. */
+  /** The result of the last update's first half. `settled`: the trust bundle at the end of the update, PEM. */
   trust?: (TrustFacts & { settled: string }) | undefined;
   /** During a paused CA rotation: the settings before it. */
   pausedFrom?: TlsSpec | undefined;

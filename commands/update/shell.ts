@@ -8,7 +8,7 @@ import { type LockedSource, SOURCES_FILE } from "../../construct/locked-cluster"
 import { FatalError } from "../../rollout";
 import { readText, UserError } from "../shared";
 
-/** The user's command for applying. It gets the description of the change in a variable, never in its text. */
+/** The user's `--apply` command. It gets the change description in an environment variable, never in the command text. */
 export class ApplyCommand {
   private child: ChildProcess | undefined;
 

@@ -9,24 +9,27 @@ import { unapplied } from "./applied";
 import type { Operator } from "./ports";
 import { readRecord, type UpdateRecord } from "./record";
 
-/** Where an update begins. */
+/** The starting point of an update. */
 export interface Start {
-  /** What the lock file has, or must have. */
+  /** The content that the lock file has, or must be given. */
   lock: Lock;
-  /** Its objects, but with the live bootstrap settings of a new cluster. */
+  /** The lock's objects, but with the live bootstrap settings if the cluster is new. */
   objects: KubeObject[];
   record: UpdateRecord;
   /** The record as the cluster has it. */
   stored: UpdateRecord | undefined;
-  /** Why the file must be written first; absent if it has this lock. */
+  /** Why the file must be rewritten first; absent if it already has this lock. */
   rewrite?: string | undefined;
   /** The objects that must be applied first. */
   unapplied: string[];
-  /** The objects of a change that is given up. */
+  /** The objects of an abandoned change. */
   discarded?: KubeObject[] | undefined;
 }
 
-/** Compares the lock file with the cluster, and changes nothing. Throws unless they fit, or `writesLock` is set. */
+/**
+ * Compares the lock file with the cluster, and changes nothing. Throws if they do not match, unless `writesLock` is
+ * set.
+ */
 export async function findStart(
   ports: KubePorts,
   operator: Operator,
@@ -95,7 +98,7 @@ function requireOwnWorkload({ spec }: KubeCluster, workload: LiveWorkload | unde
   );
 }
 
-/** The record that a lock file continues; undefined if the file is out of date. */
+/** The record that the lock file matches or directly follows; undefined if the file is out of date. */
 async function recordFor(
   cluster: KubeCluster,
   workload: LiveWorkload,
@@ -127,17 +130,17 @@ async function fromFile(
       discarded: file.objects,
     };
   }
-  // Only the engine knows when the members of a new cluster no longer need open settings.
+  // Keep the live bootstrap settings: only the engine knows when a new cluster no longer needs them open.
   const bootstrap = file.serial === 0 && (await cluster.platform.members.bootstrap!(file.spec));
   return { lock: file, objects: (bootstrap ? withBootstrap(file, bootstrap) : file).objects, record, unapplied: left };
 }
 
-/** A change that a reviewer or an admission policy has rejected must not hold up the corrected config. */
+/** Whether to discard the unapplied change. If a reviewer or admission policy rejected it, it must not block the fix. */
 function mayDeleteUnreachable(file: Lock, record: UpdateRecord, wanted: EtcdSpec): boolean {
   return digestOf(file) !== digestOf(record.lock) && !same(file.spec, wanted);
 }
 
-/** The record counts, unless the workload was last applied without a lock file, and from this config. */
+/** Uses the stored record, unless the workload was last applied from this config without a lock file. */
 async function fromCluster(
   cluster: KubeCluster,
   workload: LiveWorkload,

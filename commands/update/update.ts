@@ -17,7 +17,7 @@ export interface UpdateOptions {
   writesLock?: boolean | undefined;
 }
 
-/** Shows the plan for one cluster, asks, and carries it out. Returns whether there was anything to do. */
+/** Shows the plan for one cluster, asks for confirmation, and applies it. Returns whether there was anything to do. */
 export async function update(
   ports: UpdatePorts,
   operator: Operator,
@@ -57,7 +57,7 @@ export async function update(
   return plan.hasWork || isBehind;
 }
 
-/** Objects that have left the lock may still exist then, and a plan must not count on them. */
+/** If the lock is not recorded yet, objects removed from it may still exist, and a plan must not rely on them. */
 function isUnfinished({ lock, record }: Start): boolean {
   return digestOf(lock) !== digestOf(record.lock);
 }
@@ -73,7 +73,10 @@ function catchUpLines(start: Start): string[] {
   ];
 }
 
-/** The engine plans from the live objects, and the user's pipeline could bring those of the lock file at any moment. */
+/**
+ * Applies the lock file first, because the engine plans from the live objects, and the user's pipeline could apply the
+ * file at any moment.
+ */
 async function catchUp(ports: UpdatePorts, operator: Operator, spec: EtcdSpec, start: Start): Promise<Start> {
   await operator.confirm();
   return withPipeline(ports, operator, spec, start, async (guarded, pipeline) => {
@@ -85,7 +88,7 @@ async function catchUp(ports: UpdatePorts, operator: Operator, spec: EtcdSpec, s
   });
 }
 
-/** Holds the cluster's Lease, also while the user's pipeline runs. */
+/** Holds the cluster's Lease throughout, including while the user's pipeline runs. */
 function withPipeline<T>(
   ports: UpdatePorts,
   operator: Operator,

@@ -1,4 +1,4 @@
-/** The engine's messages are written for Pulumi. These rules make them fit this command, in their order. */
+/** The engine's messages are written for Pulumi. These rules, applied in order, adapt them to this command. */
 const RULES: [RegExp, string][] = [
   [/\b[Rr]un `pulumi config rm '?([^'`]+)'?`, and then `pulumi config set [^`]*`/g, "Write $1 as nested keys"],
   [/\b[Rr]un `pulumi config set --path '?([^' ]+)'? '?([^`]*?)'?`/g, "set $1 to $2"],
@@ -21,7 +21,7 @@ const RULES: [RegExp, string][] = [
   [/Pulumi would/g, "the update would"],
 ];
 
-/** `prefix`: what the user types before a key of the config. */
+/** `prefix`: what the user types before a config key. */
 export function reworded(text: string, prefix: "etcd:" | ""): string {
   const plain = RULES.reduce((result, [pattern, replacement]) => result.replace(pattern, replacement), text);
   return plain.replace(/(?<![\w/.-])etcd:(?=[a-z][A-Za-z])/g, prefix);

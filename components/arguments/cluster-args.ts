@@ -12,28 +12,28 @@ import { commonPart, withLastValues } from "./variants";
 /** Adds a check to the object. It is not applied in a preview that cannot plan the update. */
 export type Guard = (object: KubeObject, spec: EtcdSpec) => KubeObject;
 
-/** The keys on which the values of `from` depend: the names of objects, and those in certificates. */
+/** The keys that the values of `from` depend on: they determine object names and the names in certificates. */
 const IN_NAMES = ["tls", "clusterDomain", "workload"];
 
 /** The validated arguments of a cluster. */
 export class ClusterArgs {
-  /** For the providers. In a preview, unknown values that do not reach the members are assumed to stay as they are. */
+  /** The spec for the providers. A preview assumes that unknown values which do not affect the members are unchanged. */
   readonly spec: pulumi.Input<EtcdSpec>;
-  /** Present if there are such values: the spec with `NOT_KNOWN` in their places. */
+  /** If a preview has assumed such values: the spec with `NOT_KNOWN` in place of each one. */
   readonly sketch: pulumi.Output<EtcdSpec | undefined> | undefined;
 
   private constructor(
     /**
-     * The spec with placeholders for Outputs. The fields that decide which resources exist always have their real
-     * values.
+     * The spec as a plain value, with placeholders for Outputs. The fields that decide which resources exist always
+     * have their real values.
      */
     readonly shape: EtcdSpec,
     private readonly real: pulumi.Input<EtcdSpec>,
     readonly protect: boolean,
     readonly adopt: string | undefined,
-    /** See `ReadArgs`. */
+    /** Whether the program itself may create prerequisites of the cluster. See `ReadArgs`. */
     readonly awaits: true | undefined,
-    /** Only in a preview with Outputs. */
+    /** The known part of the spec. Only set in a preview whose arguments contain Outputs. */
     private readonly partial: pulumi.Output<PartialSpec | undefined> | undefined,
     private readonly last: () => Promise<LastSpec>,
   ) {
@@ -43,7 +43,7 @@ export class ClusterArgs {
     this.sketch = partial?.apply((found) => found?.other && commonPart(found.spec, found.other.spec));
   }
 
-  /** Validates as `readArgs`. `component`: its name; `opts`: its options; `last` reads the state. */
+  /** Validates the arguments with `readArgs`. `component` and `opts` are its name and options; `last` reads the state. */
   static read(
     component: string,
     args: Args,
@@ -63,7 +63,7 @@ export class ClusterArgs {
     return new ClusterArgs(shape.spec, spec, shape.protect, shape.adopt, awaits, partial, last);
   }
 
-  /** With a spec that declares the same resources. */
+  /** Returns a copy with a changed spec, which must declare the same resources. */
   withSpec(args: object, change: (args: object, spec: pulumi.Input<EtcdSpec>) => pulumi.Output<EtcdSpec>): ClusterArgs {
     const changed = (variant: Variant): object => ({ ...variant, spec: change(variant.args, variant.spec) });
     const partial = this.partial?.apply((found): unknown =>
@@ -96,7 +96,7 @@ export class ClusterArgs {
         );
       },
     ) as pulumi.Output<KubeObject>;
-    // Not `mapInput`: it unwraps the Outputs within, and one that a preview does not know would hide the whole object.
+    // Avoid `mapInput`: it unwraps nested Outputs, so one unknown value would make the whole object unknown.
     const opened = Object.keys(fields).map((key) => [key, real.apply((object) => object[key])]);
     return { apiVersion, kind, ...Object.fromEntries(opened) } as KubeObject;
   }
@@ -110,7 +110,7 @@ export class ClusterArgs {
     });
   }
 
-  /** As `from`, for the URLs of the cluster, which depend on further keys. */
+  /** Like `from`, for the cluster's URLs, which also depend on `service` and `settings`. */
   urls(of: (spec: EtcdSpec) => string[]): pulumi.Input<string[]> {
     const real = mapInput(this.real, of);
     return this.withPreviewFallback(real, ({ lacks }) =>
@@ -118,7 +118,7 @@ export class ClusterArgs {
     );
   }
 
-  /** A preview knows it whatever else is unknown, unless the cluster is new. */
+  /** Known in a preview even if everything else is unknown, unless the cluster is new. */
   get namespace(): pulumi.Input<string> {
     return this.withPreviewFallback(
       mapInput(this.real, ({ namespace }) => namespace),

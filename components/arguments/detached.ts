@@ -2,9 +2,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { deferredValues, isDeferred } from "./inputs";
 
 /*
- * Before Pulumi deletes a resource in order to replace it, it deletes every resource that an unknown value from there would
- * replace. It knows dependencies only by top-level property, and an unknown `metadata` or `spec` replaces a workload. So the
- * arguments lose their dependencies, which return as `dependsOn`. See docs/adr/0033.
+ * Before Pulumi deletes a resource in order to replace it, it deletes every dependent that an unknown value from that
+ * resource would replace. It tracks dependencies only per top-level property, and an unknown `metadata` or `spec`
+ * replaces a workload. So the arguments are stripped of their dependencies, which are added back as `dependsOn`. See
+ * docs/adr/0033.
  */
 
 /** Pulumi's SDK has no public way to take an Output apart. */
@@ -15,7 +16,7 @@ interface Internals {
 }
 const { unknown } = pulumi as unknown as { unknown: object };
 
-/** The same arguments with Outputs that depend on no resource. Each stays as secret and as unknown as it was. */
+/** Returns the arguments with Outputs that depend on no resource. Secret and unknown Outputs stay that way. */
 export function detached<T>(args: T): T {
   if (isDeferred(args)) return pulumi.output(contentOf(pulumi.output(args))) as T;
   if (deferredValues(args).length === 0) return args;
@@ -30,7 +31,7 @@ async function contentOf(output: pulumi.Output<unknown>): Promise<unknown> {
   return isSecret ? pulumi.secret(content) : content;
 }
 
-/** The resources from which the Outputs in a value come. */
+/** The resources that the Outputs in a value come from. */
 export async function originsOf(value: unknown): Promise<pulumi.Resource[]> {
   const all = pulumi.output(deferredValues(value).map(([, each]) => each));
   return [...(await (all as unknown as Internals).allResources())];

@@ -1,12 +1,12 @@
 import { type ConfigProblem, type EtcdSpec, NOT_KNOWN, problem } from "../../config";
 import type { Args } from "./read-args";
 
-/** What the state knows of a cluster. After a first update that has failed early, that is only the namespace. */
+/** The last spec in the state. If the first update failed early, it has little more than the namespace. */
 export type LastSpec = Partial<EtcdSpec>;
 
 /**
- * Fills in the last value of each key that cannot change, if a preview does not know it. Pulumi would take an unknown value for
- * another one, and plan to replace objects.
+ * Fills in the last value of each immutable key that a preview does not know. Pulumi would treat an unknown value as a
+ * change, and plan to replace objects.
  */
 export function withFixedValues(args: Args, last: LastSpec, warn: (problem: ConfigProblem) => void): Args {
   const filled = { ...args };

@@ -3,7 +3,7 @@ import { DEFAULT_VERSION, type EtcdSpec, type Liveness, parseSpec } from "../../
 import { isDeferred } from "./inputs";
 import { readingArgsOf } from "./run-error";
 
-/** The package's default, if the arguments leave the version of etcd open. A provider replaces it with the stack's. */
+/** The package's default etcd version, if the arguments set none. A provider overrides it with the stack's default. */
 export function offeredVersion({
   version,
   image,
@@ -13,13 +13,13 @@ export function offeredVersion({
 }): pulumi.Input<string | undefined> {
   const set = [version, image].filter((value) => value != null);
   if (set.length === 0) return DEFAULT_VERSION;
-  // An Output may be empty, such as one of a stack reference.
+  // An Output may resolve to undefined, for example if it comes from a stack reference.
   return set.every(isDeferred)
     ? pulumi.output({ version, image }).apply((known) => offeredVersion(known) as string | undefined)
     : undefined;
 }
 
-/** Defaults that a stack keeps, because another one would restart its members or change a volume. */
+/** Defaults that a stack keeps, because changing them would restart its members or change a volume. */
 export interface KeptDefaults {
   defaultVersion: pulumi.Output<string | undefined>;
   liveness: pulumi.Output<Liveness | undefined>;
@@ -44,7 +44,7 @@ export function withKeptDefaults(
     const known: Known = given;
     const { pod, backup } = known;
     const isSized = !(offered.backup?.volume && "size" in offered.backup.volume) || backup?.volume?.size != null;
-    // An output that the provider does not have is unknown in a preview, so only those are read that count.
+    // Read only the outputs that are needed, because a preview treats an absent output as unknown.
     const open = pulumi.output({
       version: offeredVersion(known) ? kept.defaultVersion : undefined,
       liveness: pod?.liveness == null && !offered.defaults ? kept.liveness : undefined,

@@ -7,19 +7,19 @@ import type { Args } from "./read-args";
 import { type Variant, withSampleValues } from "./sample-values";
 
 /**
- * What a preview knows of a spec with unknown values. Without it, the name of every object would be unknown, and Pulumi would
- * plan to replace them all.
+ * The part of a spec that a preview knows when some values are unknown. Without it, the name of every object would be
+ * unknown, and Pulumi would plan to replace them all.
  */
 export interface PartialSpec extends Variant {
-  /** Present if no unknown value reaches the members, so that the update can be planned. See `withSampleValues`. */
+  /** A second variant, set if no unknown value affects the members, so that planning works. See `withSampleValues`. */
   other?: Variant;
-  /** The keys at the top that were left out, because `NOT_KNOWN` is no valid value in them. */
+  /** The top-level keys that were left out because `NOT_KNOWN` is not a valid value in them. */
   lacks: string[];
 }
 
 /**
- * Undefined if all is known, or not even the namespace. `outline`: the arguments that decide which resources exist. `assume`
- * fills in the unknown values that cannot change.
+ * Undefined if everything is known, or if even the namespace is unknown. `outline`: the arguments that decide which
+ * resources exist. `assume` fills in unknown values of immutable keys.
  */
 export function partialSpecOf(
   given: Args,
@@ -33,14 +33,14 @@ export function partialSpecOf(
       const args = await assume(found);
       const unknown = unknownKeys(args);
       if (unknown.includes("namespace")) return undefined;
-      // A plan must not rest on a namespace or a domain that is only assumed.
+      // Do not plan from a namespace or cluster domain that is only assumed.
       const variants =
         ["namespace", "clusterDomain"].every((key) => found[key] === args[key]) && withSampleValues(args);
       if (variants) return { ...variants[0], other: variants[1], lacks: [] };
       const all = Object.keys(args).filter((key) => key !== "namespace");
       for (const lacks of [[], unknown, all]) {
         const outlined = { ...args, ...Object.fromEntries(lacks.map((key) => [key, outline[key]])) };
-        // Without its class, the claim for snapshots would be another one.
+        // Keep the StorageClass, or the backup PVC would appear to be replaced.
         const tried = withBackupClass(outlined, backupClassOf(args));
         try {
           return { args: tried, spec: parseSpec(tried).spec, lacks };
@@ -68,7 +68,7 @@ async function withPlaceholders(value: unknown): Promise<unknown> {
   return Object.fromEntries(await Promise.all(fields));
 }
 
-/** The fields of a spec that Kubernetes does not change in place. */
+/** The immutable fields of a Kubernetes object's spec. */
 const FIXED =
   /^(selector|serviceName|podManagementPolicy|revisionHistoryLimit|volumeClaimTemplates|clusterIP|accessModes|storageClassName)$/;
 

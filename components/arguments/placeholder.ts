@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 
 /**
- * Replaces a placeholder in every text of a value by an Output. Only these texts become Outputs, so that a preview shows
- * all other differences even if the Output is not known.
+ * Replaces a placeholder with an Output in every string of a value. Only these strings become Outputs, so a preview
+ * shows all other differences even if the Output is unknown.
  */
 export function filledIn(value: unknown, placeholder: string, output: pulumi.Output<string | undefined>): unknown {
   if (typeof value === "string") {

@@ -6,7 +6,7 @@ import { refuse, secretProblems } from "./secrets";
 
 export type Args = Record<string, unknown>;
 
-/** What differs between the components in reading their arguments. */
+/** The component-specific part of reading arguments. */
 export interface Reader<T> {
   /** Name of the component. */
   component: string;
@@ -14,7 +14,7 @@ export interface Reader<T> {
   parse(args: Args): T;
   /** The arguments that decide which resources exist, with placeholders for the other required arguments. */
   decidingOnly(args: Args): Args;
-  /** Whether the value at a path decides that. Default: as for the keys of a cluster. */
+  /** Whether the value at a path decides which resources exist. Default: the rule for a cluster's keys. */
   isDeciding?(path: string): boolean;
   /** Why a secret is refused as an argument, and what to do instead. */
   secretRule: string;
@@ -23,20 +23,20 @@ export interface Reader<T> {
 
 /** The validated arguments of a component. */
 export interface ReadArgs<T> {
-  /** Has placeholders for Outputs. What decides which resources exist always has its real value. */
+  /** A plain value with placeholders for Outputs. Keys that decide which resources exist have their real values. */
   shape: T;
-  /** An Output if an argument is one. */
+  /** The actual values. An Output if any argument is an Output. */
   real: pulumi.Input<T>;
   /**
-   * True if the program itself may create what the cluster needs, such as its issuer or its hosts: an argument is an
-   * Output, or the component has `dependsOn`. A preview does not find them yet.
+   * True if the program itself may create the cluster's prerequisites, such as its issuer or hosts, so that a preview
+   * may not find them yet. That is the case if an argument is an Output or the component has `dependsOn`.
    */
   awaits: true | undefined;
 }
 
 /**
- * Throws `RunError` with every invalid key. Outputs are validated once they are known: in the preview, or in the update
- * if they come from a new resource.
+ * Throws `RunError` listing every invalid key. Outputs are validated once they are known: in the preview, or in the
+ * update if they come from a new resource.
  */
 export function readArgs<T extends Pick<ParsedConfig, "warnings">>(
   given: Args,
@@ -67,7 +67,7 @@ export function readArgs<T extends Pick<ParsedConfig, "warnings">>(
 /** Keys whose value may be an Output, although their presence decides which resources exist. */
 const DECIDING_IF_SET = /^(migrate|(tls\.issuer\.)?issuerRef|tls\.secrets\.metrics-exporter)$/;
 
-/** Such an Output cannot stand for an absent key: the resources are declared before its value is known. */
+/** Such an Output must not resolve to undefined, because the resources are declared before its value is known. */
 function emptyProblems(deferred: [path: string, value: unknown][]): pulumi.Output<string[]> {
   const rule = "must have a value, because the key decides which resources exist. Leave the key out instead";
   const found = deferred
@@ -80,7 +80,7 @@ function emptyProblems(deferred: [path: string, value: unknown][]): pulumi.Outpu
   return pulumi.all(found).apply((problems) => problems.flat());
 }
 
-/** Throws `RunError` with every Output that decides which resources exist. */
+/** Throws `RunError` listing every Output that would decide which resources exist. */
 export function refuseDeciding(
   component: string,
   deferred: [path: string, value: unknown][],
@@ -96,7 +96,7 @@ export function refuseDeciding(
 export function decidingTls({ tls }: Args): Args {
   if (tls === undefined || tls === null) return {};
   const { ca, secrets, issuer, issuerRef, certificates, clients, rotate, pauseCAChange } = tls as Args;
-  // Beside another source, an Output is valid only if it turns out to be undefined.
+  // Alongside another certificate source, an `issuerRef` Output is valid only if it resolves to undefined.
   const mayBeAbsent = isDeferred(issuerRef) && (ca ?? secrets ?? issuer) !== undefined;
   const made = (certificates ?? []) as Args[];
   return {

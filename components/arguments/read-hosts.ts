@@ -13,10 +13,10 @@ interface Sources {
 }
 
 /**
- * Validates the arguments of `EtcdHosts`, as `readArgs`.
+ * Validates the arguments of `EtcdHosts` with `readArgs`.
  *
- * @param component its name
- * @param sources the certificates that the program provides, or the key with which it signs them
+ * @param component the component's name
+ * @param sources the certificates that the program supplies, or the CA key with which it signs them
  * @param opts the component's options
  */
 export function readHosts(

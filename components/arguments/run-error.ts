@@ -3,15 +3,15 @@ import { ConfigError, withKeyPrefix } from "../../config";
 import { keyPrefix } from "./key-prefix";
 
 /**
- * An error that Pulumi prints without a stack trace. Its message is final: if an Output fails, the SDK would put the name
- * of every property before it that needs the Output.
+ * An error that Pulumi prints without a stack trace. Its message is read-only: when an Output fails, the SDK would
+ * prepend the name of every property that uses the Output.
  */
 export function runError(text: string): pulumi.RunError {
   const message = withKeyPrefix(text, keyPrefix());
   return Object.defineProperty(new pulumi.RunError(message), "message", { get: () => message, set: () => {} });
 }
 
-/** The stack program has one cluster, whose name is the prefix of the config keys in errors. */
+/** The name of the only cluster in this package's own program (index.ts). Its errors already start with `etcd:`. */
 const STACK_PROGRAM = "etcd";
 
 /**

@@ -2,8 +2,8 @@ import { ConfigError, type EtcdSpec, NOT_KNOWN, parseSpec } from "../../config";
 import type { Args } from "./read-args";
 
 /*
- * Many keys reach neither the members' pods nor their certificates. If a preview does not know one, it tries two valid values in
- * its place. Whatever is the same for both does not depend on the key.
+ * Many keys affect neither the members' pods nor their certificates. If a preview does not know such a key, it tries
+ * two valid sample values. Any result that is the same for both does not depend on the key.
  */
 
 const BESIDE_MEMBERS = [
@@ -27,7 +27,7 @@ const both = (make: (name: string, index: number) => unknown): Pair => [make(NOT
 const NAMES = both((name) => name);
 const RANGES: Pair = ["192.0.2.0/24", "198.51.100.0/24"];
 
-/** One pair for each kind of value. The first that is valid for a key stands in for it. */
+/** One pair for each kind of value. Each key uses the first pair that is valid for it. */
 const PAIRS: Pair[] = [
   NAMES,
   RANGES,
@@ -59,7 +59,10 @@ export interface Variant {
   spec: EtcdSpec;
 }
 
-/** The arguments twice, with other values for `NOT_KNOWN`. Undefined if one could reach the members, or no valid one is found. */
+/**
+ * Two variants of the arguments, with different sample values for `NOT_KNOWN`. Undefined if an unknown value could
+ * affect the members, or if no sample is valid.
+ */
 export function withSampleValues(given: Args): [Variant, Variant] | undefined {
   const choices = new Map<string, number>();
   replaced(given, (path) => choices.set(path, 0));

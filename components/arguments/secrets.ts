@@ -2,11 +2,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { IN_KUBERNETES } from "../../config";
 import { runError } from "./run-error";
 
-/** As `IN_KUBERNETES`, for members on hosts. */
+/** Like `IN_KUBERNETES`, for members on hosts. */
 export const ON_HOSTS =
   "must not be a secret, because it would appear in plaintext on the hosts, in the state and in previews";
 
-/** Problems of the arguments that are Pulumi secrets, by their paths. */
+/** Returns a problem for each argument that is a Pulumi secret. */
 export async function secretProblems(
   values: [path: string, value: unknown][],
   rule = IN_KUBERNETES,

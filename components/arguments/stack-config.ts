@@ -9,18 +9,19 @@ export interface StackConfigOptions {
   ignore?: string[] | undefined;
 }
 
-/** The project name for which the docs are written. */
+/** The project name that the docs assume. */
 const ETCD = "etcd";
 
-/** In that project, the component refuses unknown keys. */
+/** In a project with that name, every key goes to the component, which rejects unknown ones. */
 const EVERY_KEY: StackKeys = { isOurs: () => true, similarTo: () => undefined };
 
 /**
- * Reads the arguments of a component from the stack config. The keys have the project's name as their prefix, such as
- * `shop:tls`. Unless the project is named `etcd`, its other keys are left alone, and keys with the prefix `etcd:` get a warning.
+ * Reads a component's arguments from the stack config. The keys are prefixed with the project's name, such as
+ * `shop:tls`. Unless the project is named `etcd`, its other keys are ignored, and keys with the `etcd:` prefix cause a
+ * warning.
  *
- * Throws `RunError` if an argument is set with `--secret`: the values appear in plaintext in Kubernetes objects, in the
- * state and in previews.
+ * Throws `RunError` if an argument is set with `--secret`, because the values appear in plaintext in Kubernetes
+ * objects, in the state and in previews.
  */
 export function readStackConfig({ ignore = [] }: StackConfigOptions = {}): EtcdClusterArgs {
   if (!Array.isArray(ignore) || ignore.some((key) => typeof key !== "string"))
@@ -38,7 +39,7 @@ export function readStackConfig({ ignore = [] }: StackConfigOptions = {}): EtcdC
   if (project !== ETCD) warnOfUnreadKeys(project, keys, keysOf(ETCD), known);
   const secrets = keys.filter((key) => isSecret(`${project}:${key}`));
   refuse(secretKeyProblems(secrets.filter(known.isOurs).map((key) => `${project}:${key}`)));
-  // A program may take its own keys from the result. They are not enumerable, so they reach no component.
+  // The program can still read its own keys from the result. They are not enumerable, so the component does not see them.
   const property = (key: string): [string, PropertyDescriptor] => {
     const value = parseValue(config[`${project}:${key}`]!);
     return [key, { value, enumerable: known.isOurs(key), writable: true, configurable: true }];
@@ -48,8 +49,8 @@ export function readStackConfig({ ignore = [] }: StackConfigOptions = {}): EtcdC
 }
 
 /**
- * Only warnings, because a running stack may have had such keys for long. Reading them would restart its members, and an
- * error would stop its scheduled renewals.
+ * Only warns, because a running stack may have had such keys for a long time. Applying them would restart its members,
+ * and an error would stop its scheduled renewals.
  */
 function warnOfUnreadKeys(project: string, keys: string[], withEtcdPrefix: string[], known: StackKeys): void {
   const warn = (path: string, why: string, fix: string, ignored: string): void => {

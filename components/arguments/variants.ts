@@ -21,7 +21,7 @@ function merged(
 ): unknown {
   if (first === second || isDeferred(first)) return first;
   if (!isNested(first) || !isNested(second) || keysOf(first) !== keysOf(second)) return choose(first, last);
-  // An item may have moved in its list.
+  // A list item may have moved, so use its last values only if the name matches.
   const isSameItem = isNested(last) && (first.name !== second.name || last.name === first.name);
   const field = (key: string): unknown => merged(first[key], second[key], isSameItem ? last[key] : undefined, choose);
   const keys = Object.keys(first);

@@ -2,7 +2,7 @@ import { type CaSpec, describeProblem, isSameCa, problem } from "../../config";
 import { runError } from "../arguments/run-error";
 
 /**
- * Those of `former` that a paused change must declare beside `present`.
+ * The CAs in `former` that a paused rotation must keep declaring alongside `present`.
  *
  * @throws RunError if Pulumi would replace one of them in place.
  */

@@ -5,8 +5,9 @@ import { knownOf } from "../resources/known";
 import { recordedChildren } from "../resources/recorded-children";
 
 /**
- * The settings of a resource of `@pulumi/tls`, with the stored value for each that a preview does not know. Its provider would
- * plan a replacement, and fails on an unknown `earlyRenewalHours`. `suffix`: what the resource's name adds to that of its parent.
+ * Returns the settings of a `@pulumi/tls` resource, using the stored value for each one that a preview does not know.
+ * Otherwise its provider would plan a replacement, or fail on an unknown `earlyRenewalHours`. `suffix`: what the
+ * resource's name appends to its parent's name.
  */
 export function withLastSettings<Settings extends object>(
   given: Settings,
@@ -14,7 +15,7 @@ export function withLastSettings<Settings extends object>(
   type: string,
   suffix: string,
 ): Settings {
-  // They depend on Identity, so `destroy --target` would pass them as unknown, too.
+  // The settings depend on Identity, so `destroy --target` would also pass them as unknown.
   const settings = detached(given);
   if (!parent || !pulumi.runtime.isDryRun()) return settings;
   const orLast = async (key: string, wanted: pulumi.Output<unknown>): Promise<unknown> => {

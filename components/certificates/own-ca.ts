@@ -19,7 +19,7 @@ import { withLastSettings } from "./last-settings";
 
 const NEVER_ROTATED = "";
 
-/** A leaf certificate of the cluster's own CA. The key is a Pulumi secret. */
+/** A certificate issued by the cluster's own CA. The key is a Pulumi secret. */
 export interface OwnLeaf {
   alias: LeafAlias;
   certificate: pulumi.Output<string>;
@@ -27,11 +27,11 @@ export interface OwnLeaf {
 }
 
 /**
- * The cluster's own CA and its leaf certificates. All keys are in Pulumi's state, encrypted. The leaf certificates'
- * keys are also in their Secrets.
+ * The cluster's own CA and the certificates that it issues. All keys are stored in Pulumi's state, encrypted. The
+ * certificates' keys are also in their Secrets.
  *
  * The names of the CA's resources contain its generation. So Pulumi creates a new CA next to the old one, and deletes
- * the old one only at the end of a successful update: until then the config can be reverted.
+ * the old one only at the end of a successful update. Until then, the config can be reverted.
  */
 export class OwnCa {
   readonly certificate: pulumi.Output<string>;
@@ -43,7 +43,7 @@ export class OwnCa {
   readonly #signed: tls.SelfSignedCert;
 
   /**
-   * @param made Decides, with `ca`, which resources exist.
+   * @param made Together with `ca`, decides which resources exist.
    * @param leaf Returns the spec of an alias's certificate.
    */
   constructor(
@@ -80,12 +80,12 @@ export class OwnCa {
     return { certificate: this.certificate, key: this.#key.privateKeyPem };
   }
 
-  /** Declares a CA without leaf certificates. Returns its last resource. */
+  /** Declares a CA that issues no certificates. Returns its last resource. */
   static alone(name: string, ca: CaSpec, opts: pulumi.CustomResourceOptions): pulumi.Resource {
     return new OwnCa(name, { certificates: [] }, ca, opts, () => undefined as never).#signed;
   }
 
-  /** Declares the CA from before a paused change. Returns a server certificate of it, as a secret. */
+  /** Declares the old CA of a paused rotation. Returns a server certificate issued by it, as a secret. */
   static former(
     name: string,
     ca: CaSpec,
@@ -107,7 +107,7 @@ export class OwnCa {
   }
 }
 
-/** The CA that signs leaf certificates, in PEM. */
+/** The CA that signs the certificates, in PEM. */
 export interface Signer {
   certificate: pulumi.Input<string>;
   key: pulumi.Input<string>;
@@ -178,7 +178,7 @@ function signLeaf(
   return { alias, certificate: signed.certPem, key: pulumi.secret(pem) };
 }
 
-/** The arguments of a key, each as an Output if `args` is one: the resource needs an object. */
+/** Turns an Output of key arguments into an object of Outputs, because the resource needs a plain object. */
 function fieldsOf(args: pulumi.Input<tls.PrivateKeyArgs>): tls.PrivateKeyArgs {
   if (!isDeferred(args)) return args as tls.PrivateKeyArgs;
   const field = <K extends keyof tls.PrivateKeyArgs>(key: K) => pulumi.output(args).apply((each) => each[key]);
@@ -218,7 +218,7 @@ export function subjectArgs(commonName: string, subject: SubjectSpec) {
   };
 }
 
-/** Key usages by cert-manager's name, if @pulumi/tls's name is not the same with underscores. */
+/** Maps cert-manager's key usages to @pulumi/tls's, where replacing spaces with underscores is not enough. */
 const ALLOWED_USES: Record<string, string> = {
   signing: "digital_signature",
   "cert sign": "cert_signing",
@@ -248,7 +248,7 @@ export function renewalNotice(what: string, endsAt: string, lifetime: Lifetime, 
   const end = Date.parse(endsAt);
   const renewHours = hoursOf(lifetime.renewBefore);
   const from = end - renewHours * HOUR_MS;
-  // A certificate that is valid for hours or days needs no warning at the begin of its life.
+  // A certificate that is valid for only hours or days needs no warning right after it is issued.
   const ahead = Math.min(AHEAD_HOURS, (hoursOf(lifetime.duration) - renewHours) / 2);
   if (from - now > ahead * HOUR_MS || now >= end) return undefined;
   const day = (time: number) => new Date(time).toISOString().slice(0, 10);

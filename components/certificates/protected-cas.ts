@@ -6,14 +6,14 @@ import { urnsOf } from "../resources/urns";
 import { OwnCa } from "./own-ca";
 import { casUnder } from "./stored-cas";
 
-/** See `keepIfProtected`. `opts`: those of the CA's resources. */
+/** See `keepIfProtected`. `opts`: the options of the CA's resources. */
 export function keepProtectedCas(
   name: string,
   component: pulumi.Resource,
   { ca, pauseCAChange }: Pick<TlsSpec, "ca" | "pauseCAChange">,
   opts: pulumi.CustomResourceOptions & { parent: pulumi.Resource },
 ): void {
-  // A pause declares them itself.
+  // A paused rotation already declares the old CAs.
   if (!ca || pauseCAChange) return;
   keepIfProtected(component, async () => {
     const [state = {}, ...parents] = await Promise.all([stateIfReadable(), urnsOf(opts.parent), urnsOf(component)]);

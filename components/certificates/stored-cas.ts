@@ -2,7 +2,7 @@ import type { CaSpec, KeySpec } from "../../config";
 import type { LastUpdate, State } from "../resources/own-state";
 import type { subjectArgs } from "./own-ca";
 
-/** The spec of hosts does not have `tls.ca`, so the settings are read from the resources beside HostRollout. */
+/** The spec for hosts does not contain `tls.ca`, so its settings are read from HostRollout's sibling resources. */
 export function casOfHosts({ urn, state }: LastUpdate): CaSpec[] {
   return casUnder(urn.replace("$pulumi-nodejs:dynamic/etcd:HostRollout", ""), state);
 }

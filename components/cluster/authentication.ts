@@ -3,7 +3,7 @@ import { maintainsUsers } from "../../config";
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { Authentication, type ChildContext, type Membership } from "../resources/dynamic";
 
-/** Declares the users, if the config asks for them. They follow the members: etcd is asked when the rollout has ended. */
+/** Declares etcd's users, if configured. They are applied after Membership, when the rollout has finished. */
 export function declareAuthentication(
   { name, parent, connection }: ChildContext,
   cluster: ClusterArgs,

@@ -4,7 +4,7 @@ import type { ChildContext, Membership } from "../resources/dynamic";
 import { type ComingObject, declareObject, type ObjectOptions } from "../resources/kubernetes-resource";
 import { withForceOnConflict } from "./force-on-conflict";
 
-/** Declares the volume for the snapshots, if the config asks for one. It outlives the cluster and the stack. */
+/** Declares the PVC for snapshots, if configured. It outlives the cluster and the stack. */
 export function declareBackupClaim(name: string, cluster: ClusterArgs, opts: ObjectOptions): ComingObject[] {
   return renderBackupClaim(cluster.shape).map((_, index) =>
     declareObject(`${name}-backups`, cluster, (spec) => renderBackupClaim(spec)[index]!, {
@@ -15,8 +15,8 @@ export function declareBackupClaim(name: string, cluster: ClusterArgs, opts: Obj
 }
 
 /**
- * Declares the CronJob, if the config asks for it. It follows the members: it connects to them as they are after the
- * rollout.
+ * Declares the backup CronJob, if configured. It depends on Membership because it connects with the settings that the
+ * members have after the rollout.
  */
 export function declareBackup(place: ChildContext, cluster: ClusterArgs, membership: Membership): ComingObject[] {
   const { name, parent, first } = place;

@@ -33,7 +33,7 @@ import { mayWait } from "./left-out";
 import { onlyIf } from "./only-if";
 import { declareFormerSource, type FormerSource } from "./pause";
 
-/** The resources that must exist before Rollout, and its inputs from them. */
+/** The TLS resources that must exist before Rollout, and the inputs that Rollout takes from them. */
 export interface DeclaredTls {
   bundle?: TrustBundle;
   certificates: Dependency[];
@@ -42,7 +42,7 @@ export interface DeclaredTls {
   caKey?: pulumi.Input<string> | undefined;
   /** Fingerprints of the certificates that cert-manager does not issue, by alias. */
   leaves?: Record<string, pulumi.Output<string>>;
-  /** Only with `tls.pauseCAChange`. */
+  /** The previous CA, kept while the rotation is paused. Only set with `tls.pauseCAChange`. */
   former?: Promise<FormerSource> | undefined;
 }
 
@@ -58,10 +58,10 @@ export function declareTls(
   const { name, parent, connection } = place;
   const issuer = declareOwnIssuer(place, cluster, prerequisites);
   const { within } = new ResourceGroup("EtcdCertificates", place);
-  // After a refused rename, a CA under the new name would take the place of the present one.
+  // Wait for Identity: if it refuses a rename, a CA created under the new name would replace the current one.
   const caOpts = { ...within, dependsOn: place.first };
   const former = tls.pauseCAChange ? declareFormerSource(place, cluster, owner, issuer.keep, caOpts) : undefined;
-  // The same holds for a CA that the pause refuses.
+  // Likewise, do not create a CA that `tls.pauseCAChange` rejects.
   const first = former?.then(() => (place.first ? [place.first] : [])) ?? place.first;
   const own =
     tls.ca &&
@@ -94,7 +94,7 @@ interface Declared {
   opts: DynamicOptions;
 }
 
-/** cert-manager's Certificates. Each depends on the resource for its Secret. */
+/** Declares cert-manager's Certificates. Each one depends on the CertificateSecret for its Secret. */
 function issued({ name, cluster, opts }: Declared, bundle: TrustBundle, place: ChildContext): Dependency[] {
   const aliases = ownCertificates(cluster.shape.tls).map(({ alias }) => alias);
   const secrets = aliases.map((alias) => new CertificateSecret(`${name}-${alias}`, secretArgs(cluster, alias), opts));
@@ -118,7 +118,7 @@ function ownLeaves({ name, cluster, opts }: Declared, own: OwnCa) {
     const args = { ...secretArgs(cluster, alias), cluster: cluster.from((spec) => spec.name), commonMetadata };
     return new LeafSecret(`${name}-${alias}`, { ...args, certificate, key, ca: own.certificate }, opts);
   });
-  // There is no certificate under Pulumi's mocks, or if `--target` has left out its creation.
+  // There is no certificate under Pulumi's mocks, or if `--target` skipped its creation.
   const leaves = own.leaves.map(
     ({ alias, certificate }) => [alias, certificate.apply((pem) => pem && fingerprint(pem))] as const,
   );

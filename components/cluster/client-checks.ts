@@ -2,7 +2,7 @@ import { applicationSecrets, ConfigError, type EtcdSpec, isDnsLabel } from "../.
 import { isDeferred } from "../arguments/inputs";
 import type { EtcdClientOptions } from "../certificates/client-types";
 
-/** The options of `client`, with their defaults. Throws `ConfigError`, as do the other checks. */
+/** Validates the options of `client()` and fills in defaults. Like the other checks here, it throws `ConfigError`. */
 export function readClientOptions(
   application: string,
   options: EtcdClientOptions,
@@ -27,7 +27,7 @@ export function readClientOptions(
   return { name, mountPath: mountPath ?? `/var/run/${name}`, plaintext };
 }
 
-/** The members must accept the application in the way in which it connects. */
+/** Throws unless the members accept the way the application connects (plaintext, TLS or client certificate). */
 export function assertAccess(spec: EtcdSpec, application: string, plaintext: boolean): void {
   const { tls } = spec;
   if (!tls) return;

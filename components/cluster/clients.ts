@@ -19,11 +19,11 @@ import type { ChildContext } from "../resources/dynamic";
 import { assertAccess, assertCertificate, readClientOptions } from "./client-checks";
 import type { AsApplied } from "./left-out";
 
-/** The applications of one cluster. */
+/** Implements `EtcdCluster.client()`. */
 export class Clients {
   readonly #files = new Map<string, EtcdClientFiles>();
 
-  /** `ready`: the resources after which an application can connect and sign in. */
+  /** `ready`: the resources that must finish before an application can connect and log in. */
   constructor(
     private readonly place: ChildContext,
     private readonly cluster: ClusterArgs,
@@ -37,9 +37,10 @@ export class Clients {
       readClientOptions(application, options),
     );
     const volumeOf = (spec: EtcdSpec): core.v1.Volume => {
-      // Only Pulumi's type requires `sources`. Kubernetes returns an empty list as null, a change in every preview.
+      // Omit an empty `sources`, although Pulumi's type requires it: Kubernetes returns an empty list as null, which
+      // every preview would show as a change.
       const files = spec.tls && !plaintext ? { sources: sourcesOf(spec, application) } : {};
-      // It keeps its type without TLS. Pulumi would drop an empty `projected`, so that has Kubernetes' default mode.
+      // The volume stays `projected` without TLS. Pulumi would drop an empty object, so set Kubernetes' default mode.
       return { name, projected: { defaultMode: 0o644, ...files } as core.v1.ProjectedVolumeSource };
     };
     const source = this.cluster.from((spec) => {
@@ -61,7 +62,7 @@ export class Clients {
     };
   }
 
-  /** The aliases of the applications whose files the program has asked for so far; undefined if there are none. */
+  /** The aliases of the applications whose `files()` the program has requested so far; undefined if there are none. */
   get copied(): string[] | undefined {
     return this.#files.size > 0 ? [...this.#files.keys()].map(applicationAlias) : undefined;
   }
@@ -82,7 +83,10 @@ export class Clients {
   }
 }
 
-/** One volume for all files, so that they change together. The Secret's own `ca.crt` lacks a CA while that changes. */
+/**
+ * Projects all files into one volume, so that they change together. `ca.crt` comes from the trust bundle, because the
+ * Secret's own copy lacks one of the CAs during a CA rotation.
+ */
 function sourcesOf(spec: EtcdSpec, application: string): core.v1.VolumeProjection[] {
   const items = (...keys: string[]): core.v1.KeyToPath[] => keys.map((key) => ({ key, path: key }));
   const leaf = certificateOf(spec.tls, applicationAlias(application));

@@ -2,11 +2,14 @@ import * as pulumi from "@pulumi/pulumi";
 import type { EtcdSpec } from "../../config";
 import { runError } from "../arguments/run-error";
 
-/** The declared clusters, by explicit provider, or else by run: with the Automation API, several runs share one process. */
+/**
+ * The clusters declared so far, keyed by explicit provider or else by run (the Automation API runs several programs in
+ * one process).
+ */
 const declared = new WeakMap<object, Set<string>>();
 const WITHOUT_STACK = {};
 
-/** Throws `RunError` if the program declares two clusters with one name and namespace, or two that create one namespace. */
+/** Throws `RunError` if two clusters of the program have the same name and namespace, or both create the same namespace. */
 export function declareOnce({ name, namespace, createNamespace }: EtcdSpec, provider?: pulumi.ProviderResource): void {
   const run = provider ?? pulumi.runtime.getStackResource() ?? WITHOUT_STACK;
   const known = declared.get(run) ?? new Set();

@@ -78,9 +78,9 @@ const OUTPUTS = [
 ] as const;
 
 /**
- * Fields of the workload that follow from its flags, or hold notes of the engine. `pulumi preview --diff` names them if they
- * change, without their content. `--json` and the state have the content. The revision of the trust bundle is not among them:
- * Pulumi prints the whole object if all of its changes are hidden.
+ * Workload fields that are derived from the etcd flags or hold the engine's bookkeeping. `pulumi preview --diff` lists
+ * them when they change but hides their content, which `--json` and the state still have. The trust bundle's revision
+ * stays visible, because Pulumi prints the whole object if all of its changes are hidden.
  */
 const HIDDEN_IN_DIFFS = [
   "metadata.annotations",
@@ -90,73 +90,73 @@ const HIDDEN_IN_DIFFS = [
 ];
 
 /**
- * Kubernetes changes no claim template in a workload, so Pulumi would replace the workload if `storage.size` changes. Rollout
- * grows the volumes themselves.
+ * Volume claim templates are immutable, so Pulumi would replace the workload when `storage.size` changes. Rollout
+ * expands the PVCs directly instead.
  */
 const IGNORED_CHANGES = ["spec.volumeClaimTemplates"];
 
-/** Not a field, because a program that exports the component would export its fields. */
+/** Kept outside the class, because a program that exports the component would export all of its fields. */
 const clientsOf = new WeakMap<pulumi.Resource, Clients>();
 
 /**
- * An etcd cluster on Kubernetes. Its TLS can be added, changed and removed while the cluster runs.
+ * An etcd cluster on Kubernetes. TLS can be added, changed and removed while the cluster runs.
  *
- * An update goes through its children in this order: new CAs are added to the trust bundle, certificates are issued,
- * the members are restarted one at a time with the new template, and Pulumi applies the same template to the workload.
+ * An update runs in this order: new CAs are added to the trust bundle, certificates are issued, the members are
+ * restarted one at a time with the new pod template, and Pulumi applies that same template to the workload.
  *
  * `Given` is inferred from the arguments. `EtcdCluster<{ tls: TlsArgs }>` is the type of any cluster with TLS.
  */
 export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
   /**
-   * The URLs for clients. With `service.stableEndpoints`, this is only the URL of the Service. Otherwise the URLs of the members
-   * follow it.
+   * The client URLs: the URL of the Service, followed by the URL of each member. With `service.stableEndpoints`, only
+   * the URL of the Service.
    */
   readonly endpoints: pulumi.Output<string[]>;
-  /** The same for clients that use HTTP instead of gRPC. They differ only with `settings.httpPort`. */
+  /** The URLs for clients that use HTTP instead of gRPC. Same as `endpoints` unless `settings.httpPort` is set. */
   readonly httpEndpoints: pulumi.Output<string[]>;
   /** The etcd members with their registered URLs. */
   readonly members: pulumi.Output<Member[]>;
+  /** The Kubernetes namespace of the cluster. */
   readonly namespace: pulumi.Output<string>;
-  /** Name of the Service for clients. */
+  /** Name of the client Service. */
   readonly serviceName: pulumi.Output<string>;
   /** Name of the StatefulSet or PetSet. */
   readonly workloadName: pulumi.Output<string>;
-  /** Name of the Secret with a client certificate for the user root. Undefined without TLS. */
+  /** Name of the Secret with a client certificate for the `root` user. Undefined without TLS. */
   readonly clientSecretName: TlsOutput<Given>;
-  /** Names of the Secrets of `tls.clients`, by the names of the applications. */
+  /** Names of the Secrets for `tls.clients`, keyed by application name. */
   readonly clientSecretNames: pulumi.Output<Record<string, string>>;
-  /**
-   * Name of the ConfigMap whose key `ca.crt` has the CA certificates that clients must trust. Undefined without TLS.
-   */
+  /** Name of the ConfigMap whose `ca.crt` key holds the CA certificates that clients must trust. Undefined without TLS. */
   readonly trustBundleName: TlsOutput<Given>;
   /** The CA certificates that clients must trust, PEM. Undefined without TLS. */
   readonly caBundle: TlsOutput<Given>;
   /**
-   * Until when the members and clients trust each other if no update runs, RFC 3339. Undefined without TLS. Updates and
-   * `pulumi refresh` determine it again.
+   * The time until which members and clients keep trusting each other if no update runs, RFC 3339. Undefined without
+   * TLS. Recomputed by updates and by `pulumi refresh`.
    */
   readonly trustHoldsUntil: pulumi.Output<string | undefined>;
   /**
-   * The expiry of each certificate and CA, and when it is renewed and by whom. Updates and `pulumi refresh` determine
-   * it again.
+   * When each certificate and CA expires, when it is renewed, and what renews it. Recomputed by updates and by
+   * `pulumi refresh`.
    */
   readonly trust: pulumi.Output<string[]>;
   /**
-   * When the last good snapshot of `backup` was taken, RFC 3339. Undefined if there is none. Updates of the members and
-   * `pulumi refresh` determine it again.
+   * The time of the last successful `backup` snapshot, RFC 3339. Undefined if there is none. Recomputed by
+   * `pulumi refresh` and by updates that change the members.
    */
   readonly lastBackup: pulumi.Output<string | undefined>;
-  /** Conditions of the last operation, with KubeDB's condition types. */
+  /** Status conditions of the last operation, using KubeDB's condition types. */
   readonly conditions: pulumi.Output<Condition[]>;
+  /** The last operation on the members: its kind, steps, restarts and duration. */
   readonly lastOperation: pulumi.Output<LastOperation>;
-  /** The same as `lastOperation.operation`, but a preview knows it. */
+  /** Same as `lastOperation.operation`, but already known during a preview. */
   readonly operation: pulumi.Output<LastOperation["operation"]>;
 
   /**
    * @param args The same keys as in the stack config.
-   * @param opts `provider` or `providers` select the Kubernetes cluster. Default: the cluster of the stack config
-   * (`kubernetes:*`), else that of kubectl. `protect` guards what `args.protect` guards.
-   * @throws RunError with every invalid key, before any resource is declared.
+   * @param opts `provider` or `providers` select the Kubernetes cluster. The default is the cluster in the stack config
+   * (`kubernetes:*`), or else kubectl's current context. `protect` protects the same resources as `args.protect`.
+   * @throws RunError listing every invalid key, before any resource is declared.
    */
   constructor(name: string, args: Inferring<Given, EtcdClusterArgs>, opts?: pulumi.ComponentResourceOptions) {
     super(
@@ -165,8 +165,10 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
       {},
       componentOptions(name, withChildAliases("etcd:index:EtcdCluster", name, opts)),
     );
+    // `taken`: the arguments without their dependencies, which the children get as `dependsOn` instead.
     const taken = takeArguments(this, args);
     const { protect, ...others } = taken;
+    // `given`: the validated arguments. `given.shape` is the spec as a plain value, with placeholders for Outputs.
     const given = ClusterArgs.read(
       name,
       { ...others, protect: protectOf(this, protect) },
@@ -188,6 +190,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     this.workloadName = dependingOn(given.shape.name, [workload]);
     const { tls, backup } = cluster.shape;
     const forClients = <T>(value: pulumi.Input<T>): pulumi.Output<T> => dependingOn(value, ready);
+    // If `--target` or `--exclude` skips the cluster, `applied` gives clients the values of the last update.
     const applied = asApplied(this, rollout);
     const bundleName = ifConfigured(tls, forClients(trustBundleName(given.shape)));
     this.trustBundleName = applied(bundleName, (spec) => spec.tls && trustBundleName(spec)) as TlsOutput<Given>;
@@ -205,7 +208,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     this.trustHoldsUntil = ifConfigured(tls, membership.horizon);
     clientsOf.set(this, new Clients(place, given, this.caBundle, ready, applied));
     this.trust = membership.trust.apply((lines) => lines ?? []);
-    // Before the first snapshot the state lacks this output, which a preview would take for unknown.
+    // The state lacks this output until the first snapshot, and a preview would treat it as unknown.
     const lastBackup = membership.members.apply(() => ifPresent(membership.lastBackup));
     this.lastBackup = ifConfigured(backup, lastBackup);
     this.conditions = rollout.conditions;
@@ -215,9 +218,9 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
   }
 
   /**
-   * The endpoints and the files of an application.
+   * Returns what an application needs to connect: endpoints, a volume, and its certificate files.
    *
-   * @param name Its name in `tls.clients`. Any name will do if clients need no certificate.
+   * @param name The application's name in `tls.clients`. Any name works if clients need no certificate.
    * @throws RunError if the members would not accept the application.
    */
   client(name: string, options?: EtcdClientOptions): EtcdClient {
@@ -232,12 +235,16 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
   ) {
     const own = { name, parent: this, connection: connectionOf(this, name) };
     const identity = this.declareIdentity(own, given, { defaultVersion: offeredVersion(args), replacesNamespace });
+    // `place`: the name, parent, connection and first resource that all other children need.
     const place = { ...own, first: identity };
+    // `cluster`: `given` with the defaults that Identity keeps for this stack, such as the etcd version.
     const cluster = given.withSpec(args, (each, spec) => withKeptDefaults(name, each, spec, identity));
     const { namespace, services, objects } = this.declareSupportingObjects(place, given, cluster, identity);
     const prerequisites = [identity, ...namespace, ...services, ...objects];
     const { owner } = identity;
+    // `leaves`: certificate fingerprints. `former`: the old CA, while a CA rotation is paused.
     const { bundle, certificates, ca, caKey, leaves, former } = declareTls(place, cluster, owner, prerequisites);
+    // `awaits`: the program itself may create prerequisites, such as the issuer, so a preview may not find them yet.
     const { awaits, adopt } = cluster;
     const needed = [...prerequisites, ...certificates];
     const migration = declareMigration(place, cluster, args.migrate, needed);
@@ -246,10 +253,12 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
       name,
       {
         spec: cluster.spec,
+        // Only in a preview that assumes some values of the spec: marks which values are not really known.
         sketch: cluster.sketch,
         owner,
         awaits,
         adopt,
+        // The trust bundle as it will be at the end of the update.
         settled: bundle?.settled,
         ca,
         caKey,
@@ -259,13 +268,14 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
       { parent: this, connection: place.connection, dependsOn: [...needed, ...migration.resources] },
     );
     const workload = this.declareWorkload(place, cluster, rollout, owner, migration.workload);
-    // When Pulumi has answered, the program has declared what follows the cluster.
+    // Wait for the URN so that later client() calls have run.
     const copied = rollout.urn.apply(() => clientsOf.get(this)?.copied);
     const membership = new Membership(
       name,
       { spec: cluster.spec, rolloutCompletedAt: rollout.completedAt, copied },
       { parent: this, connection: place.connection, dependsOn: [workload] },
     );
+    // `ready`: the resources that must finish before clients can connect.
     const ready = [membership, ...declareAuthentication(place, cluster, membership)];
     this.declareAfterVerification(place, cluster, membership, ready);
     failIfOutageIsNear(membership);
@@ -285,7 +295,10 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     return new Identity(name, { ...args, ...found, backupSize }, { parent: this, connection });
   }
 
-  /** Namespace, Services, PodDisruptionBudget, and what else the config asks for. `kept` has the defaults stored in the state. */
+  /**
+   * Declares the Namespace, Services, PodDisruptionBudget and, if configured, NetworkPolicies and the backup PVC.
+   * `kept` is `cluster` with the defaults that are stored in the state.
+   */
   private declareSupportingObjects(place: ChildContext, cluster: ClusterArgs, kept: ClusterArgs, identity: Identity) {
     const { name } = place;
     const { existing } = identity;
@@ -308,7 +321,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
           ),
         ]
       : [];
-    // The other objects depend on this Service, so its protection stops an update before any of them is replaced.
+    // The other objects depend on this Service, so protecting it stops an update before any of them is replaced.
     const headless = declareObject(`${name}-pods`, cluster, (spec) => renderServices(spec)[1]!, {
       parent: this,
       existing,
@@ -337,7 +350,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     return { namespace, services, objects: [...memberServices, ...peerServices, ...policies, budget, ...claims] };
   }
 
-  /** Monitoring and backups, which need a cluster that Membership has verified. */
+  /** Declares monitoring and backups, which must wait until Membership has verified the cluster. */
   private declareAfterVerification(
     place: ChildContext,
     cluster: ClusterArgs,
@@ -392,12 +405,12 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
   }
 }
 
-/** `protect: false` would override a protection that only the engine knows of, so it is left out. */
+/** Omits `protect: false`, which would override a protection that only Pulumi's engine knows about. */
 function protection(protect: boolean): { protect?: boolean } {
   return protect ? { protect } : {};
 }
 
-/** An output of Membership that only some clusters have: previews of the others do not show it as unknown. */
+/** Returns `output` only if its config section is set, so that previews of other clusters do not show it as unknown. */
 function ifConfigured(section: object | undefined, output: pulumi.Output<string | undefined>) {
   return section ? output.apply((value) => value || undefined) : pulumi.output(undefined);
 }

@@ -4,8 +4,8 @@ import type { ChildContext } from "../resources/dynamic";
 const FORCE = "pulumi.com/patchForce";
 
 /**
- * Forces the server-side apply if another tool owns fields of the workload. The update takes these fields back, but without this
- * its preview would fail on the conflicts.
+ * Forces the server-side apply if another tool owns fields of the workload. The update reclaims these fields, but
+ * without the annotation its preview would fail on the conflicts.
  */
 export function withForceOnConflict(object: KubeObject, { first }: Pick<ChildContext, "first">): KubeObject {
   const { contested } = first!;

@@ -7,10 +7,10 @@ import { commandLines } from "../state/cli-command";
 import { leavesOut } from "../state/targets";
 
 /**
- * Whether `--target` or `--exclude` leaves out the whole cluster, so that a change of its config can wait. Any part of it would
- * be unsafe: Pulumi could delete a certificate or a CA that members still use.
+ * Whether `--target` or `--exclude` skips the whole cluster, so that its config change can wait for a later update.
+ * Skipping only a part is unsafe: Pulumi could delete a certificate or CA that members still use.
  *
- * @param object The URN of the object whose guard asks. The state may lack it.
+ * @param object The URN of the guarded object. It may not be in the state yet.
  * @param last The spec of the last update.
  */
 export async function mayWait(
@@ -30,7 +30,10 @@ export async function mayWait(
   return urns.length === 0 || commandLines().every((args) => leavesOut(args, urns));
 }
 
-/** Replaces a value for clients while the cluster is left out. They must not get the endpoints or files of a change that waits. */
+/**
+ * Returns `wanted`, or the value for the last applied spec if `--target` or `--exclude` skips the cluster. Clients must
+ * not get the endpoints or files of a change that has not been applied.
+ */
 export type AsApplied = <T>(wanted: pulumi.Input<T>, of: (applied: EtcdSpec) => pulumi.Input<T>) => pulumi.Output<T>;
 
 export function asApplied(cluster: pulumi.Resource, rollout: Rollout): AsApplied {
@@ -49,7 +52,7 @@ async function isLeftOut(cluster: pulumi.Resource, object?: pulumi.Output<string
   );
 }
 
-/** A URN has the types of its parents, but not their names. The names of children begin with that of their component. */
+/** A URN contains its parents' types but not their names, so children are matched by the component's name as a prefix. */
 function childrenOf(component: string, urns: string[]): string[] {
   const [, stem = "", name = ""] = /^(.*?etcd:index:EtcdCluster)::(.*)$/s.exec(component) ?? [];
   const nameIn = (urn: string): string => urn.slice(urn.indexOf("::", stem.length) + 2);

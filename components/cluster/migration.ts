@@ -10,7 +10,7 @@ export interface DeclaredMigration {
   workload: pulumi.CustomResourceOptions;
 }
 
-/** Declares what lets `pulumi destroy` give a migration up. See docs/adr/0021. */
+/** Declares the resource that lets `pulumi destroy` abort a migration. See docs/adr/0021. */
 export function declareMigration(
   { name, parent, connection }: ChildContext,
   cluster: ClusterArgs,
@@ -24,7 +24,7 @@ export function declareMigration(
   const opts = { parent, connection, dependsOn, ...(oldStay && cluster.protect && { protect: true }) };
   return {
     resources: [new Migration(name, { spec: cluster.spec }, opts)],
-    // Migration deletes it, when its members have left.
+    // Migration deletes the workload itself, after its members have left the etcd cluster.
     workload: oldStay ? { retainOnDelete: true } : {},
   };
 }

@@ -4,12 +4,12 @@ import { filledIn } from "../arguments/placeholder";
 import type { ChildContext, Membership } from "../resources/dynamic";
 import { type ComingObject, declareObject } from "../resources/kubernetes-resource";
 
-/** Replaced by the time at which the trust ends. */
+/** Stands in for the time at which trust expires (`trustHoldsUntil`). */
 const PLACEHOLDER = "end-of-the-trust";
 
 /**
- * Declares the PodMonitor and the PrometheusRule, if the config asks for them. They follow the members: a port with TLS
- * is open only after the rollout, and an alert needs the date that the verification finds.
+ * Declares the PodMonitor and the PrometheusRule, if configured. They depend on Membership: a TLS port opens only after
+ * the rollout, and one alert needs the expiry date that Membership reads.
  */
 export function declareMonitoring(
   { name, parent, first }: ChildContext,
@@ -28,7 +28,7 @@ export function declareMonitoring(
   );
 }
 
-/** For PromQL. The date is empty if the verification could not read it. */
+/** Converts the date to Unix seconds for PromQL. The date is empty if Membership could not read it. */
 function secondsOf(date: string | undefined): string {
   return date ? String(Math.floor(Date.parse(date) / 1000)) : "Inf";
 }

@@ -7,18 +7,18 @@ import type { Membership } from "../resources/dynamic";
 const ERROR_WAS_LOGGED = 32;
 
 /**
- * Fails an update that leaves an outage near, so that a scheduled job raises an alarm. A resource that fails would stop all
- * others, and the remedy may be among them. So the program goes on, and only ends with an error.
+ * Fails the update if an outage is imminent, so that a scheduled job alerts someone. Failing a resource would stop all
+ * other resources, one of which may be the fix. So the program runs to the end and then exits with an error.
  */
 export function failIfOutageIsNear(membership: Membership): void {
   if (pulumi.runtime.isDryRun()) return;
   const startedAt = Date.now();
   membership.outages.apply(async (found) => {
-    // The state keeps what an earlier update has found.
+    // Ignore findings that a previous update left in the state.
     if (!found || found.at < startedAt) return;
     for (const line of found.lines)
       await pulumi.log.error(withCode("ETCD_OUTAGE_NEAR", withKeyPrefix(line, keyPrefix())), membership);
-    // An inline program of the Automation API shares its process, and fails by the logged error alone.
+    // An inline Automation API program shares its process, so leave the exit code alone. The logged error fails it.
     if (process.env.PULUMI_NODEJS_MONITOR) process.exitCode = ERROR_WAS_LOGGED;
   });
 }

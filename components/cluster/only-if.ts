@@ -3,12 +3,12 @@ import type { KubeObject } from "../../manifests";
 import { appliesNothing } from "../state/cli-command";
 
 /**
- * Makes an object depend on a check of another resource's output: if `demand` throws, the program fails, and Pulumi
- * plans nothing for the object. A refresh or a destroy with `--run-program` goes on, because it applies no inputs. So does
- * an update for which `mayWait` is true.
+ * Guards an object with a check of another resource's output. If `demand` throws, the program fails and Pulumi plans
+ * nothing for the object. The error is ignored in a refresh or destroy with `--run-program`, which applies no inputs,
+ * and in an update for which `mayWait` is true.
  *
- * @param leaf A field of the object's spec that always exists. It becomes an Output, so it must not have fields itself:
- * previews do not show differences inside an Output.
+ * @param leaf A field of the object's spec that always exists. It becomes an Output, so it must be a scalar: previews
+ * do not show differences inside an Output.
  */
 export function onlyIf<T>(
   object: KubeObject,

@@ -10,15 +10,16 @@ import type { Dependency } from "../resources/kubernetes-resource";
 import { readLastUpdate } from "../resources/own-state";
 import type { RolloutSpec } from "../state/rollout-spec";
 
-/** What a pause keeps: the objects of an issuer, or a server certificate of `tls.ca`. */
+/** What a paused CA rotation keeps: the old issuer's objects, or a server certificate from the old `tls.ca`. */
 export interface FormerSource {
   resources: Dependency[];
   leaf?: pulumi.Output<PemLeaf> | undefined;
 }
 
 /**
- * Declares the CA from before a paused change, which the config no longer has. Pulumi would otherwise delete its key: a revert
- * would lead to a third CA, and nothing could renew the server certificate. `opts`: those of the cluster's own CA.
+ * Keeps declaring the old CA during a paused rotation, although it has left the config. Otherwise Pulumi would delete
+ * its key: a revert would create a third CA, and nothing could renew the server certificate. `opts`: the resource
+ * options of the cluster's own CA.
  */
 export async function declareFormerSource(
   place: ChildContext,

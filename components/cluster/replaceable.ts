@@ -3,13 +3,13 @@ import type { Identity, Rollout } from "../resources/dynamic";
 import { recordedObjects } from "../resources/recorded-objects";
 
 /*
- * Pulumi may replace the protected objects of a cluster that has never formed. The outputs that say so stay in the state, so
- * they count only as long as the state has the object of that attempt.
+ * Pulumi may replace the protected objects of a cluster that has never formed. The outputs that allow this stay in the
+ * state, so they apply only while the state still has the object from the failed attempt.
  */
 
 type Options = Promise<pulumi.CustomResourceOptions>;
 
-/** For the namespace and the headless Service. */
+/** Unprotects the Namespace and the headless Service if a cluster that never formed gets a new name or namespace. */
 export async function unprotectIfMoved(identity: Identity): Options {
   const former = await identity.formerService;
   return former !== undefined && (await recordedObjects())?.names.includes(former) ? { protect: false } : {};
@@ -27,7 +27,8 @@ export async function unprotectIfReplaced(rollout: Rollout, kind: string): Optio
   if (recorded?.uids.includes(uid) === false) return {};
   // Pulumi knows the immutable fields of a StatefulSet, but not those of a PetSet.
   const replaceOnChanges = ["kind", "spec.volumeClaimTemplates"];
-  // Under another type, the former workload would be a resource of its own, which no option of this one unprotects.
+  // If the kind changes, Pulumi sees the old workload as a separate resource, which these options would not unprotect
+  // without an alias.
   const aliases = Object.entries(WORKLOAD_TYPES)
     .filter(([former]) => former !== kind && recorded?.names[recorded.uids.indexOf(uid)]?.startsWith(`${former} `))
     .map(([, type]) => ({ type }));

@@ -34,9 +34,9 @@ interface Template {
 const PLACEHOLDER = "revision-of-the-trust-bundle";
 
 /**
- * The workload's arguments. A preview may not know the revision of the trust bundle. Then only the fields that contain
- * the revision are unknown, and the preview still shows changes of flags, volumes and mounts. `mayHold`: whether only
- * Rollout knows from which Secret members serve their server certificate.
+ * The workload's arguments. If a preview does not know the trust bundle's revision, only the fields that contain it are
+ * unknown, so the preview still shows changes to flags, volumes and mounts. `mayHold`: members may still serve their
+ * old server certificate, so only Rollout knows which Secret they mount.
  */
 export function workloadArgs(
   render: (trustRevision: string | undefined, rolledOut?: RolloutSpec) => KubeObject,
@@ -72,7 +72,7 @@ function serverVolume({ spec }: Template): { secretName: unknown } | undefined {
   return spec.volumes?.find(({ name }) => name === "tls-server")?.secret;
 }
 
-/** A migration or a restore creates the workload before Pulumi does, and deletes it if it is called off. */
+/** The workload to import, if any. A migration or restore creates it before Pulumi does, and deletes it when aborted. */
 export async function existingWorkload(
   before: Promise<ExistingObjects>,
   rollout: Rollout,
@@ -86,7 +86,7 @@ export async function existingWorkload(
   return id ? { [key]: { id, uid: created, filledIn: [] } } : {};
 }
 
-/** Adds the owner's annotation. The first preview does not know the owner's ID. */
+/** Adds the owner annotation. The first preview does not know the owner's ID. */
 export function withOwner(workload: KubeObject, owner: pulumi.Output<string>): KubeObject {
   const annotations = { ...workload.metadata.annotations, [OWNER]: owner as unknown as string };
   return { ...workload, metadata: { ...workload.metadata, annotations } };

@@ -6,7 +6,7 @@ import type { EtcdClient } from "../certificates/client-types";
 import type { OwnLeaf } from "../certificates/own-ca";
 import { dependingOn } from "../resources/depending-on";
 
-/** What an application needs to connect to members on hosts. A resource that takes any of it waits for the members. */
+/** What an application needs to connect to members on hosts. A resource that uses these outputs waits for the members. */
 export type EtcdHostsClient = Pick<EtcdClient, "endpoints" | "httpEndpoints" | "files" | "secretData">;
 
 export interface ClientSources extends Pick<EtcdHostsClient, "endpoints" | "httpEndpoints"> {
@@ -14,7 +14,7 @@ export interface ClientSources extends Pick<EtcdHostsClient, "endpoints" | "http
   name: string;
   leaves: OwnLeaf[];
   caBundle: pulumi.Output<string | undefined>;
-  /** The members trust a certificate only after this resource. */
+  /** The members trust a certificate only after this resource has finished. */
   rollout: pulumi.Resource;
 }
 

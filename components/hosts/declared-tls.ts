@@ -27,13 +27,13 @@ export interface HostCertificate {
   key: pulumi.Input<string>;
 }
 
-/** The arguments with which a program provides certificates or a CA. */
+/** The arguments with which a program supplies certificates or a CA. */
 export interface GivenTls {
   /** `peer` and `client` default to the server's certificate. Pulumi keeps them as secrets. */
   certificates?:
     | { server: HostCertificate; peer?: HostCertificate | undefined; client?: HostCertificate | undefined }
     | undefined;
-  /** The CA certificates that members accept, PEM. Members trust a new CA before its certificates are served. */
+  /** The CA certificates that members accept, PEM. Members trust a new CA before they serve certificates from it. */
   ca?: pulumi.Input<string> | undefined;
   /**
    * The private key of a CA in `ca`, PEM. The program then issues and renews all certificates with that CA, as it does with
@@ -47,9 +47,9 @@ export type HandedLeaves = HostMaterial["leaves"];
 export interface DeclaredTls {
   /** PEM. */
   ca?: pulumi.Input<string> | undefined;
-  /** Those of the members. */
+  /** The members' certificates. */
   leaves: pulumi.Output<HandedLeaves>;
-  /** All that the program issues. */
+  /** All certificates that the program issues. */
   issued: OwnLeaf[];
 }
 
@@ -58,7 +58,7 @@ interface Component {
   parent: pulumi.Resource;
 }
 
-/** Keeps the generations of `tls.ca` from before a paused change. Returns a server certificate of each. */
+/** Keeps declaring the old generations of `tls.ca` during a paused rotation. Returns a server certificate from each. */
 export async function declareFormerCas(
   { name, parent }: Component,
   { shape: { own }, real }: ReadArgs<ParsedHosts>,
@@ -71,7 +71,7 @@ export async function declareFormerCas(
   );
 }
 
-/** The members' CA and certificates: those of the cluster's own CA, of an existing one, or those that the program provides. */
+/** The members' CA and certificates, which come from the cluster's own CA, from an existing CA, or from the program. */
 export function declareTls(
   { name, parent }: Component,
   { certificates, ca, caKey }: GivenTls,
@@ -83,7 +83,7 @@ export function declareTls(
   if (!own) return { leaves: asSecret(handedLeaves(name, certificates)), ca: handedCa(name, ca), issued: [] };
   const leafOf = (alias: LeafAlias): pulumi.Input<LeafSpec> =>
     mapInput(real, (hosts) => certificateOf(hosts.own, alias)!);
-  // A CA that the pause refuses must not take the place of the present one.
+  // Do not let a CA that `tls.pauseCAChange` rejects replace the current one.
   const opts = { parent, dependsOn: former?.then(() => []) };
   const made = own.ca && new OwnCa(name, own, own.ca, opts, leafOf);
   keepProtectedCas(name, parent, own, opts);
@@ -107,7 +107,7 @@ function bundle(ca: pulumi.Input<string>, trusted: pulumi.Input<TrustedCa[]>): p
   return pulumi.all([ca, trusted]).apply(([own, others]) => [own, ...pems(others as TrustedCa[])].join("\n"));
 }
 
-/** If the program provides the certificates now, it has the defaults of `tls.ca`. */
+/** The spec of the server certificate. Uses the defaults of `tls.ca` if the program supplies the certificates. */
 export function serverOfOwnCa({ own, spec }: ParsedHosts): LeafSpec {
   const tls = own ?? parseHosts({ name: spec.name, hosts: spec.hosts!.members, tls: { ca: {} } }, []).own;
   return certificateOf(tls, "server")!;

@@ -32,51 +32,56 @@ import { requireHostRollout } from "./skipped-rollout";
 export type { HostCertificate } from "./declared-tls";
 
 /**
- * The keys of `hostsSchema()`, and the secrets. With `tls.ca`, or with `ca` and `caKey`, the program issues the certificates.
- * Otherwise `tls` needs `certificates` and `ca`, and each certificate must have the names of every host (`hostSans`).
+ * The keys of `hostsSchema()`, plus the secret arguments. With `tls.ca`, or with `ca` and `caKey`, the program issues
+ * the certificates. Otherwise `tls` requires `certificates` and `ca`, and each certificate must contain the names of
+ * every host (see `hostSans`).
  */
 export interface EtcdHostsArgs extends EtcdHostsKeys, GivenTls {
   /**
-   * The password of etcd's user root, with which updates and snapshots sign in if authentication is on. It is kept as a Pulumi
-   * secret. Only a restore sets it in etcd.
+   * The password of etcd's `root` user. Updates and snapshots log in with it if authentication is on. It is stored as a
+   * Pulumi secret. Only a restore sets this password in etcd.
    */
   rootPassword?: pulumi.Input<string> | undefined;
 }
 
-/** Not a field, because a program that exports the component would export its fields. */
+/** Kept outside the class, because a program that exports the component would export all of its fields. */
 const clientSources = new WeakMap<pulumi.Resource, ClientSources>();
 
 /**
- * An etcd cluster on hosts without Kubernetes: each host runs a member as a systemd service. Its TLS can be added,
- * changed and removed while the cluster runs.
+ * An etcd cluster on hosts without Kubernetes: each host runs a member as a systemd service. TLS can be added, changed
+ * and removed while the cluster runs.
  *
- * Updates connect to the hosts over SSH, with the keys of an SSH agent or of a file. `installScripts` and `cloudInits`
+ * Updates connect to the hosts over SSH, with keys from an SSH agent or a file. Use `installScripts` or `cloudInits` to
  * install the members without SSH.
  */
 export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
   /** The client URL of each host. */
   readonly endpoints: pulumi.Output<string[]>;
-  /** The same for clients that use HTTP instead of gRPC. They differ only with `settings.httpPort`. */
+  /** The URLs for clients that use HTTP instead of gRPC. Same as `endpoints` unless `settings.httpPort` is set. */
   readonly httpEndpoints: pulumi.Output<string[]>;
   readonly members: pulumi.Output<Member[]>;
   /** The CA certificates that members accept after the update, PEM. Undefined without TLS. */
   readonly caBundle: TlsOutput<Given>;
-  /** Shell scripts that install the members, by member name. Secrets, because with TLS they contain private keys. */
+  /**
+   * Shell scripts that install the members, by member name. They are secret, because with TLS they contain private
+   * keys.
+   */
   readonly installScripts: pulumi.Output<Record<string, string>>;
-  /** User data for cloud-init that installs the members, by member name. Secrets, too. */
+  /** cloud-init user data that installs the members, by member name. Secret, like `installScripts`. */
   readonly cloudInits: pulumi.Output<Record<string, string>>;
   readonly conditions: pulumi.Output<Condition[]>;
   readonly lastOperation: pulumi.Output<LastOperation>;
 
   /**
-   * @throws RunError with every invalid key, before any resource is declared. Outputs are validated once they are known.
+   * @throws RunError listing every invalid key, before any resource is declared. Outputs are validated once they are
+   * known.
    */
   constructor(name: string, args: Inferring<Given, EtcdHostsArgs>, opts?: pulumi.ComponentResourceOptions) {
     // The type in releases before 0.1.0.
     const aliases = [...(opts?.aliases ?? []), { type: "etcd:index:EtcdHost" }];
     super("etcd:index:EtcdHosts", name, {}, componentOptions(name, { ...opts, aliases }));
     const { certificates, ca: _, caKey, rootPassword, ...others } = args;
-    // The certificates reach only HostRollout, which is never replaced.
+    // The certificates can keep their dependencies, because they only reach HostRollout, which is never replaced.
     const keys = takeArguments(this, others);
     const hosts = readHosts(name, keys, { certificates, caKey }, opts, (problem) =>
       pulumi.log.warn(warningText(problem), this),
@@ -142,7 +147,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     const chosen = pulumi.output(mapInput(hosts.real, (real) => real.rollCall));
     const rollCall = pulumi.all([chosen, identity.rollCall]).apply(([set, usual]) => set ?? usual ?? false);
     this.installScripts = scripts(spec, ca, leaves, owner, rollCall, identity.enablesFirst);
-    // Without a roll call the stack is one of an earlier release, whose user data must not change.
+    // A stack without `rollCall` may come from an earlier release, and its user data must not change.
     this.cloudInits = pulumi
       .all([this.installScripts, rollCall])
       .apply(([all, isNew]) => mapValues(all, isNew ? smallCloudInit : cloudInit));
@@ -154,7 +159,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     });
   }
 
-  /** What the application of this name in `tls.clients` needs to connect. */
+  /** Returns what an application needs to connect. `name` is the application's name in `tls.clients`. */
   client(name: string): EtcdHostsClient {
     return clientOf(name, clientSources.get(this)!);
   }
@@ -171,7 +176,7 @@ function scripts(
   type Resolved = [EtcdSpec, string | undefined, HandedLeaves, string, boolean, boolean | undefined];
   const render = ([known, pem, material, by, calls, first]: Resolved) =>
     Object.fromEntries(
-      // The CA has issued nothing under Pulumi's mocks, or if `--target` has left out its creation.
+      // There are no certificates under Pulumi's mocks, or if `--target` skipped their creation.
       (Object.values(material).every(({ certificate }) => certificate) ? known.hosts!.members : []).map(
         ({ name }, ordinal) => [
           name,

@@ -16,7 +16,7 @@ interface GivenCa {
 interface Found {
   certificate: string;
   key: string;
-  /** What follows a leaf certificate, for clients that trust only the root. */
+  /** The chain to append to each issued certificate, for clients that trust only the root. */
   intermediates: string;
 }
 

@@ -3,7 +3,7 @@ import { mapInput } from "../arguments/inputs";
 import { readingArgsOf, runError } from "../arguments/run-error";
 import { warnIfLogged } from "../resources/logged-secrets";
 
-/** The argument `rootPassword` as a Pulumi secret. Throws `RunError` as soon as it is known to be unusable. */
+/** Returns the `rootPassword` argument as a Pulumi secret. Throws `RunError` as soon as it is known to be invalid. */
 export function handedPassword(
   component: string,
   password: pulumi.Input<string> | undefined,

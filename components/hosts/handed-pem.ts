@@ -15,7 +15,7 @@ import { warnIfLogged } from "../resources/logged-secrets";
 
 type HandedFiles = Record<keyof LeafFiles, pulumi.Input<string>>;
 
-/** The argument `ca` of `EtcdHosts` as members get it. Throws `RunError` as soon as it is known to be unusable. */
+/** Returns the `ca` argument in the form that members get. Throws `RunError` as soon as it is known to be invalid. */
 export function handedCa(component: string, ca: pulumi.Input<string> | undefined): pulumi.Input<string> | undefined {
   if (ca === undefined) return undefined;
   return mapInput(ca, (file) =>
@@ -26,7 +26,7 @@ export function handedCa(component: string, ca: pulumi.Input<string> | undefined
   );
 }
 
-/** As `handedCa`, for the argument `certificates`. */
+/** Like `handedCa`, for the `certificates` argument. */
 export function handedLeaves(
   component: string,
   certificates: Record<string, HandedFiles | undefined> = {},
@@ -55,7 +55,7 @@ function demand<T>(component: string, prefix: string, read: () => T): T {
   });
 }
 
-/** Keeps the empty lines of an otherwise identical text: a cloud may replace a machine whose user data changes. */
+/** Keeps the original text if only empty lines differ, because a cloud may replace a machine whose user data changes. */
 function spacedAs(given: SavedFile, written: string): string {
   return typeof given === "string" && samePem(given, written) ? given : written;
 }

@@ -6,8 +6,8 @@ import { deferredValues, mapInput } from "../arguments/inputs";
 type Limits = { qualifiedNamesOnly?: boolean };
 
 /**
- * Names and addresses that provided certificates of servers and peers must contain, because every host connects to every
- * other. They are Outputs if an address is one.
+ * The DNS names and IP addresses that supplied server and peer certificates must contain, because every host connects
+ * to every other. They are Outputs if any address is an Output.
  */
 export function hostSans(
   hosts: { name: string; address: string }[],

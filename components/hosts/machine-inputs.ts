@@ -12,10 +12,10 @@ export interface FoundMachine extends Machine {
   resource: pulumi.Resource;
 }
 
-/** The fields of a host, besides its address, that tell its machine from another. Those for the login do not. */
+/** The host fields, besides the address, that identify its machine. Login settings do not. */
 const IDENTIFYING = /^(listenAddress|ssh|ssh\.(host|port|hostKey))$/;
 
-/** The resources that stand for the hosts' machines. Undefined if the arguments and options name no resource. */
+/** The resources that represent the hosts' machines. Undefined if the arguments and options refer to no resource. */
 export function findMachines(
   hosts: readonly Host[],
   dependsOn: pulumi.ResourceOptions["dependsOn"],
@@ -27,8 +27,8 @@ export function findMachines(
 }
 
 /**
- * The inputs of HostRollout that name the machines. Each marker keeps its dependency on one of them, so Pulumi asks our provider
- * before it deletes that machine in order to replace it.
+ * The HostRollout inputs that list the machines. Each marker input keeps its dependency on one machine, so Pulumi calls
+ * our provider before it deletes that machine in order to replace it.
  */
 export function machineInputs(found: Promise<FoundMachine[]> | undefined, hosts: number): pulumi.Inputs {
   if (!found) return {};
@@ -48,7 +48,7 @@ async function ofArguments(hosts: readonly Host[]): Promise<FoundMachine[]> {
   const sources = await Promise.all(hosts.map(sourcesOf));
   const isShared = (resource: pulumi.Resource): boolean =>
     sources.filter(({ others }) => others.includes(resource)).length > 1;
-  // What several hosts have in their SSH settings is a jump host, a key or the like.
+  // A resource in the SSH settings of several hosts is not their machine, but a jump host, a key or similar.
   const own = sources.map(({ address, others }) => [...address, ...others.filter((each) => !isShared(each))]);
   const found = [...new Set(own.flat())].map(async (resource): Promise<FoundMachine> => {
     const machine = await describe(resource);
@@ -65,7 +65,7 @@ async function ofArguments(hosts: readonly Host[]): Promise<FoundMachine[]> {
 interface Sources {
   address: pulumi.Resource[];
   others: pulumi.Resource[];
-  /** Whether the address is. */
+  /** Whether the address is known. */
   isKnown: boolean;
 }
 

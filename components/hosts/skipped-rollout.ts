@@ -9,8 +9,8 @@ import type { Machine } from "../state/machines";
 type Hosts = Pick<ParsedHosts, "spec" | "access">;
 
 /**
- * Fails the program if a host has a new machine, but `--target` or `--exclude` has left HostRollout out. Nothing has checked that
- * machine then, and Pulumi would go on to delete the previous one.
+ * Fails the program if a host has a new machine but `--target` or `--exclude` skipped HostRollout. Nothing has checked
+ * the new machine in that case, and Pulumi would go on to delete the previous one.
  */
 export async function requireHostRollout(
   rollout: HostRollout,

@@ -22,16 +22,17 @@ import { keepProtectedGenerations } from "./protected-generations";
 import { noteSharedIssuer } from "./shared";
 
 /**
- * A cert-manager issuer with a CA that suits etcd: it is long-lived, and keeps its key. Several clusters can share one. For
- * one cluster alone, `tls.issuer` is shorter.
+ * A cert-manager issuer with a CA suited to etcd: it is long-lived and keeps its key. Several clusters can share one
+ * issuer. For a single cluster, `tls.issuer` is simpler.
  */
 export class EtcdIssuer extends ObjectParent {
-  /** For `tls.issuerRef` of a cluster. Each generation has another name. */
+  /** Pass this as a cluster's `tls.issuerRef`. The name changes with each generation. */
   readonly issuerRef: pulumi.Output<IssuerReference>;
 
   /**
-   * @param opts `provider` or `providers` select the Kubernetes cluster. `protect` refuses a destroy, but no new generation.
-   * @throws RunError with every invalid key, before any resource is declared.
+   * @param opts `provider` or `providers` select the Kubernetes cluster. `protect` blocks a destroy, but allows a new
+   * generation.
+   * @throws RunError listing every invalid key, before any resource is declared.
    */
   constructor(name: string, args: EtcdIssuerArgs, opts?: pulumi.ComponentResourceOptions) {
     super(
@@ -64,7 +65,7 @@ export class EtcdIssuer extends ObjectParent {
     keepProtectedGenerations(this, this, keep);
     void declareProtection(name, this, objects);
     this.issuerRef = dependingOn(issuerRefOf(shape.spec), objects);
-    // With the option, its Protection has the mark.
+    // With the `protect` option, the Protection child has the mark instead.
     this.registerOutputs({ issuerRef: this.issuerRef, ...(!hasProtectOption(this) && settledMark(this)) });
   }
 }

@@ -18,9 +18,9 @@ interface Settings
 }
 
 /**
- * Declares the objects of an issuer, and returns them. Their names have the generation, so Pulumi creates the next CA beside
- * the present one, and deletes that only at the end of an update that has succeeded. `hasRoot`: whether another
- * generation has declared the self-signing Issuer, which all share.
+ * Declares and returns an issuer's objects. Their names contain the generation, so Pulumi creates the next CA alongside
+ * the current one, and deletes the current one only at the end of a successful update. `hasRoot`: whether another
+ * generation has already declared the self-signed Issuer that all generations share.
  */
 export function declareIssuer(
   { name, parent, connection }: ChildContext,

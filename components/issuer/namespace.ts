@@ -8,8 +8,8 @@ import { knownOf } from "../resources/known";
 import { recordedChildren } from "../resources/recorded-children";
 
 /**
- * The namespace of an `EtcdIssuer`, whatever else a preview does not know: an unknown one would replace the CA. If that argument
- * itself is unknown, it is the last one.
+ * The namespace of an `EtcdIssuer`, kept known in previews because an unknown namespace would replace the CA. If the
+ * `namespace` argument itself is unknown, the last value is used.
  */
 export function namespaceOfIssuer(
   resource: pulumi.Resource,

@@ -5,9 +5,9 @@ import { findAllInState } from "../resources/own-state";
 import { urnsOf } from "../resources/urns";
 import { sharedIssuers } from "./shared";
 
-/** What the state knows of an issuer. Each generation is another resource, whose check Pulumi tells nothing of the last. */
+/** An issuer's entry in the state. Each generation is a separate resource, so its check gets no old inputs from Pulumi. */
 interface Predecessor {
-  /** The URN that this generation's key has, or would have, under the component's name in the state. */
+  /** The URN that this generation's IssuerSecret has, or would have, under the component's name in the state. */
   knownAs?: string | undefined;
   former?: FormerRoute | undefined;
 }
@@ -20,7 +20,10 @@ interface Recorded extends FormerRoute {
 
 const KEY_TYPE = "$pulumi-nodejs:dynamic/etcd:IssuerSecret";
 
-/** An issuer has no ID that would show a new name of its component. Two Kubernetes clusters may have issuers of one name. */
+/**
+ * An issuer has no ID that would reveal a renamed component, so match by name, namespace and Kubernetes cluster. Two
+ * Kubernetes clusters may have issuers with the same name.
+ */
 export function findPredecessor(
   { parent, connection }: ChildContext,
   shape: IssuerSpec,
@@ -52,7 +55,10 @@ export function findPredecessor(
   };
 }
 
-/** The self-signing Issuer is the one object that outlives a generation, and so the one that Pulumi could delete by mistake. */
+/**
+ * The self-signed Issuer is the only object that outlives a generation, and so the only one Pulumi could wrongly
+ * delete.
+ */
 function sharesRoot({ issuer, stack }: Recorded, { name, issuerRef }: IssuerSpec): boolean {
   return stack !== undefined && issuer?.name === name && !issuer.issuerRef && !issuerRef;
 }

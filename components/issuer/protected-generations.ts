@@ -4,7 +4,7 @@ import { keepIfProtected } from "../options/formerly-protected";
 import { recordedChildren } from "../resources/recorded-children";
 import type { KeepIssuer } from "./shared";
 
-/** See `keepIfProtected`. `parent`: that of the issuer's objects. */
+/** See `keepIfProtected`. `parent`: the parent of the issuer's objects. */
 export function keepProtectedGenerations(component: pulumi.Resource, parent: pulumi.Resource, keep: KeepIssuer): void {
   keepIfProtected(component, async () => {
     const type = "pulumi-nodejs:dynamic/etcd:IssuerSecret";

@@ -4,7 +4,7 @@ import type { Dependency } from "../resources/kubernetes-resource";
 import type { State } from "../resources/own-state";
 import { fromWire } from "../state/wire";
 
-/** Declares an earlier generation of an issuer, unless the program has it already. Returns its objects. */
+/** Declares a previous generation of an issuer, unless it is already declared. Returns its objects. */
 export type KeepIssuer = (former: IssuerSpec) => Dependency[];
 
 interface Shared {
@@ -28,7 +28,7 @@ export function noteSharedIssuer(issuer: Shared): void {
   sharedIssuers().push(issuer);
 }
 
-/** Lets the program's `EtcdIssuer` components declare the generations to which `tls` refers. */
+/** Has the program's `EtcdIssuer` components keep declaring the generations that `tls` refers to. */
 export function keepSharedIssuers(state: State, tls: TlsSpec, namespace: string): Dependency[] {
   const refs = [tls.issuer?.issuerRef, ...ownCertificates(tls).map(({ issuerRef }) => issuerRef)];
   const isUsed = (issuer: IssuerSpec): boolean =>

@@ -25,20 +25,21 @@ export function componentOptions(
   const first: pulumi.ResourceTransformation = (args) => {
     if (protection) return void protection.noteChild(args);
     protection = new ProtectOption(args.resource, given);
-    // The transformations of parents and of the stack run after those in the options, and ours must see their result.
+    // Append ours last: it must see the result of the parents' and the stack's transformations, which run after those
+    // in the options.
     internalsOf(args.resource).__transformations?.push(last);
     return undefined;
   };
   const last: pulumi.ResourceTransformation = (args) => {
     const { resource, type, props, opts } = args;
     if (resource !== protection!.component) return { props, opts: protection!.forChild(args) };
-    // Other options that a transformation sets are meant for the children, which it reaches itself.
+    // Any other option that a transformation sets is meant for the children, which the transformation also visits.
     for (const problem of optionWarnings({ ...given, retainOnDelete: opts.retainOnDelete }))
       warnOfOption(resource, problem);
     const watched = withTransformWarnings(resource, { type, name }, withProvidersByPackage(opts));
     return { props, opts: protection!.forComponent({ ...args, opts: watched }) };
   };
-  // Without `protect`, it shows whether a transformation sets it.
+  // Remove `protect`, so that `last` can tell whether a transformation sets it.
   const { protect: _, transformations = [], ...others } = given;
   return { ...others, transformations: [first, ...transformations] };
 }

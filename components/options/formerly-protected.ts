@@ -7,9 +7,9 @@ import { hasProtectOption } from "./protect-option";
 import { warnOfOption } from "./warn";
 
 /*
- * Up to release 0.4.0, the option `protect` reached every child. Pulumi can unprotect and replace a resource in one update, but
- * not unprotect and delete it. A program cannot read the flag from the state, so an output records that it is lifted,
- * or was never set.
+ * Up to release 0.4.0, every child inherited the `protect` option. Pulumi can unprotect and replace a resource in one
+ * update, but it cannot unprotect and delete it. A program cannot read the flag from the state, so an output records
+ * that it has been removed from the children, or was never set.
  */
 
 export const PROTECTION = "etcd:index:Protection";
@@ -18,22 +18,25 @@ interface Mark {
   protectedByOption?: unknown;
 }
 
-/** Outputs for the component or its Protection. They must be registered only when all other children have been. */
+/** The outputs that record this, for the component or its Protection. Register them only after all other children. */
 export function settledMark(component: pulumi.Resource): Mark {
   return { protectedByOption: hasProtectOption(component) };
 }
 
 const kept = new WeakMap<pulumi.Resource, Promise<Dependency[]>[]>();
 
-/** Calls `declare` if the state may protect all children. What it declares again loses the flag, and goes in the next update. */
+/**
+ * Calls `declare` if all children may be protected in the state. Children that it redeclares are unprotected now, and
+ * deleted by the next update.
+ */
 export function keepIfProtected(component: pulumi.Resource, declare: () => Promise<Dependency[]>): void {
   const declared = mayProtectAll(component).then((may) => (may ? declare() : []));
   kept.set(component, [...(kept.get(component) ?? []), declared]);
 }
 
-/** What `keepIfProtected` has declared, for `dependsOn` of the last child. It also warns of what this update cannot do. */
+/** The children that `keepIfProtected` declared, for the last child's `dependsOn`. Also warns about blocked deletions. */
 export function keptChildren(component: pulumi.Resource): Dependency[] {
-  // It stays a list, which a transformation may extend. Pulumi flattens the lists within.
+  // Keep `dependsOn` an array, because a transformation may extend it. Pulumi flattens nested arrays.
   return hasProtectOption(component) ? [announced(component) as Promise<never>] : [];
 }
 

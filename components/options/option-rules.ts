@@ -2,7 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { ConfigProblem } from "../../config";
 import { packageOf } from "./provider-keys";
 
-/** JavaScript lets a program pass the options of other resources, too. */
+/** A JavaScript program can also pass options that are meant for custom resources. */
 type Options = pulumi.ComponentResourceOptions & pulumi.CustomResourceOptions;
 type Reason = Pick<ConfigProblem, "rule" | "fix">;
 type Rule = { verdict: "works" } | ({ verdict: "warning" | "error" } & Reason);

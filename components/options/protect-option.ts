@@ -4,15 +4,15 @@ import { internalsOf } from "./internals";
 import { unprotected } from "./transforms";
 import { warnOfOption } from "./warn";
 
-/** What the option says, by component. */
+/** The effective value of the `protect` option for each component. */
 const wanted = new WeakMap<pulumi.Resource, boolean | undefined>();
 
 /**
- * Every child inherits `protect`, but renewals and routine changes replace or delete children. So a component registers itself
- * without the option, and protects only those children that stand for its data.
+ * Children inherit `protect`, but renewals and routine changes replace or delete children. So a component registers
+ * itself without the option, and protects only the children that represent its data.
  */
 export class ProtectOption {
-  /** What the component has chosen for each of its own children. */
+  /** The `protect` value that the component set on each of its own children. */
   readonly #chosen = new Map<pulumi.Resource | undefined, boolean | undefined>();
   #isTransformed = false;
 
@@ -21,26 +21,26 @@ export class ProtectOption {
     private readonly given: pulumi.ComponentResourceOptions,
   ) {}
 
-  /** After all transformations. */
+  /** The component's final options. Runs after all other transformations. */
   forComponent({ type, name, opts }: pulumi.ResourceTransformationArgs): pulumi.ComponentResourceOptions {
     const { protect: transformed, ...others } = opts;
-    // A parent's `false` is often a mere default, and does not lift the cluster's own.
+    // Ignore a parent's `false`: it is often just a default, and must not turn off the cluster's own protection.
     const inherited = internalsOf(opts.parent).__protect || undefined;
     this.#isTransformed = Boolean(transformed);
     wanted.set(this.component, transformed ?? this.given.protect ?? inherited);
-    // A parent from another process does not tell whether it is protected.
+    // Set `false` explicitly, because a parent from another process does not reveal whether it is protected.
     if (!inherited) return wanted.get(this.component) === undefined ? others : { ...others, protect: false };
     return unprotected({ type, name }, others);
   }
 
-  /** Before all transformations. */
+  /** Records a child's own `protect` value. Runs before all other transformations. */
   noteChild(child: pulumi.ResourceTransformationArgs): void {
     const { parent, protect } = child.opts;
     if (isOwnChild(child) && (parent === this.component || this.#chosen.has(parent)))
       this.#chosen.set(child.resource, protect);
   }
 
-  /** After all transformations. One that protects single children, and not the component, means them. */
+  /** Runs after all other transformations. Keeps `protect` if one of them set it on this child but not on the component. */
   forChild({ resource, opts }: pulumi.ResourceTransformationArgs): pulumi.ResourceOptions {
     if (this.#chosen.has(resource))
       return this.#isTransformed ? { ...opts, protect: this.#chosen.get(resource) } : opts;
@@ -54,7 +54,7 @@ export function hasProtectOption(component: pulumi.Resource): boolean {
   return Boolean(wanted.get(component));
 }
 
-/** The argument `protect`, together with the option. If they disagree, the cluster is protected. */
+/** Combines the `protect` argument with the `protect` option. If they disagree, the cluster is protected. */
 export function protectOf(component: pulumi.Resource, argument: boolean | undefined): boolean | undefined {
   const isOff = argument === false || (argument as unknown) === "false";
   if (!isOff || !hasProtectOption(component)) return argument ?? wanted.get(component);

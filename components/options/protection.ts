@@ -12,8 +12,9 @@ interface ProtectionOptions {
 }
 
 /**
- * Without a preview, Pulumi deletes everything that no protected resource depends on. This one depends on the last resources
- * of a component. These cannot be protected themselves: an update must be able to remove them.
+ * Without a preview, Pulumi deletes everything that no protected resource depends on. So this resource is protected and
+ * depends on the component's last resources, which cannot be protected themselves: an update must be able to remove
+ * them.
  */
 export class Protection extends pulumi.ComponentResource {
   constructor(name: string, opts: ProtectionOptions) {
@@ -22,7 +23,10 @@ export class Protection extends pulumi.ComponentResource {
   }
 }
 
-/** For a component that has a Protection only since it has had the option. Pulumi unprotects only what is still declared. */
+/**
+ * Declares a Protection if the component has, or once had, the `protect` option. Pulumi can only unprotect a resource
+ * that is still declared.
+ */
 export async function declareProtection(name: string, parent: pulumi.Resource, dependsOn: Dependency[]): Promise<void> {
   const protect = hasProtectOption(parent);
   if (protect || (await recordedChildren(parent, PROTECTION)).length > 0)

@@ -2,8 +2,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { internalsOf } from "./internals";
 
 /**
- * With `providers: { k8s: provider }`, Pulumi's engine goes by the provider's package, and its SDK by the key. The objects would
- * go to one Kubernetes cluster, and the restarts to another.
+ * With `providers: { k8s: provider }`, Pulumi's engine selects by the provider's package, but its SDK by the key. The
+ * objects would go to one Kubernetes cluster and the restarts to another, so this also lists it under `kubernetes`.
  */
 export function withProvidersByPackage(opts: pulumi.ComponentResourceOptions): pulumi.ComponentResourceOptions {
   const listed = Array.isArray(opts.providers) ? byPackage(opts.providers) : opts.providers;

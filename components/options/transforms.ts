@@ -6,7 +6,7 @@ import { warnOfOption } from "./warn";
 type Options = pulumi.ComponentResourceOptions;
 type Named = Pick<pulumi.ResourceTransformArgs, "type" | "name">;
 
-/** Transforms run in the engine, when the component has declared its children, so it can only warn of what they set. */
+/** Transforms run in Pulumi's engine after the component has declared its children, so it can only warn about them. */
 export function withTransformWarnings(component: pulumi.Resource, named: Named, given: Options): Options {
   if (!given.transforms?.length) return given;
   return withTransform(named, given, ({ opts: { protect, retainOnDelete } }) => {
@@ -23,8 +23,9 @@ export function withTransformWarnings(component: pulumi.Resource, named: Named, 
 }
 
 /**
- * Overrides the protection of a parent. An old language host drops `protect: false` on its way to the engine, which then lets the
- * component inherit. The answer of a transform does not pass the host, but costs a call for each child.
+ * Overrides the protection inherited from a parent. An old language host drops `protect: false` on its way to the
+ * engine, so the component would still inherit it. A transform's result bypasses the host, but costs one call per
+ * child.
  */
 export function unprotected(named: Named, given: Options): Options {
   const plain = { ...given, protect: false };
@@ -34,7 +35,10 @@ export function unprotected(named: Named, given: Options): Options {
   return withTransform(named, plain, ({ props, opts }) => ({ props, opts: { ...opts, aliases, protect: false } }));
 }
 
-/** Every host names a folder for its pipes, and only recent ones name the project's. Inline programs and mocks have no host. */
+/**
+ * Every host sets a directory for its pipes, but only recent ones set the project's. Inline programs and mocks have no
+ * host.
+ */
 function hasOldLanguageHost(): boolean {
   const has = (flag: string): boolean => Boolean(process.env[`PULUMI_NODEJS_${flag}`]);
   return has("SYNC") && !has("ROOT_DIRECTORY");

@@ -4,6 +4,6 @@ import { warningText } from "../arguments/key-prefix";
 
 export function warnOfOption(component: pulumi.Resource, problem: ConfigProblem): void {
   const text = warningText({ ...problem, fix: `${problem.fix}. See docs/reference/resource-options.md` });
-  // While it is transformed, the component has no URN yet.
+  // Defer the warning, because the component has no URN yet while its transformations run.
   queueMicrotask(() => void pulumi.log.warn(text, component));
 }

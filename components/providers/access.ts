@@ -5,9 +5,9 @@ import { settingText } from "../state/provider-settings";
 import type { ProviderSettings } from "./connection";
 
 /**
- * The Kubernetes cluster if the program has no explicit provider: `kubernetes:kubeconfig`, `kubernetes:context` and
- * `kubernetes:cluster` of the stack config, else the cluster of kubectl. It is kept in memory and not in inputs,
- * because a kubeconfig contains credentials, and inputs are written to the state.
+ * The Kubernetes cluster to use without an explicit provider: `kubernetes:kubeconfig`, `kubernetes:context` and
+ * `kubernetes:cluster` from the stack config, or else kubectl's current context. It is kept in memory because a
+ * kubeconfig contains credentials, and inputs are written to the state.
  */
 let access: ProviderSettings = {};
 let protectsMigration = false;
@@ -25,7 +25,7 @@ export function configureAccess(request: pulumi.dynamic.ConfigureRequest): void 
     ...setting("clusterIdentifier"),
     ...setting("deleteUnreachable"),
   };
-  // A key without a prefix gets that of the project.
+  // A key without a prefix is looked up under the project's name.
   protectsMigration = ["etcd:", ""].some(
     (prefix) =>
       request.config.get(`${prefix}migrate`) !== undefined && request.config.get(`${prefix}protect`) !== "false",
@@ -41,5 +41,5 @@ export function configuredAccess(): ProviderSettings {
   return access;
 }
 
-/** Names this process in the Lease of a cluster. */
+/** Identifies this process as the holder of a cluster's Lease. */
 export const holder = `${hostname()}/${process.pid}/${randomUUID().slice(0, 8)}`;

@@ -2,7 +2,7 @@ import { type KubePorts, mayOnlyRead } from "../../rollout";
 import type { CommonInputs } from "./base";
 import type { Session } from "./session";
 
-/** Asks once for all resources, so that no check waits a round trip for the answer. */
+/** Whether this is a preview by a read-only account. Cached for all resources, to save each check a round trip. */
 export async function isReadOnlyPreview(
   ports: Pick<KubePorts, "kube">,
   { dryRun, connection }: Pick<CommonInputs, "dryRun" | "connection">,

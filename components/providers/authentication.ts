@@ -17,15 +17,18 @@ import type { ProviderPorts } from "./ports";
 import type { KubeMethods } from "./read-only";
 
 interface AuthenticationInputs extends AwaitingInputs {
-  /** Found by `check`: the steps that are left. */
+  /** Set by `check`: the remaining steps. */
   plan?: string[];
   /** The versions of the Secrets from which the passwords were set. */
   secrets?: SecretVersions;
-  /** The users that `check` has planned to delete. The outputs, which `apply` gets, may have the list of an older config. */
+  /**
+   * The users that `check` planned to delete. `apply` only gets the old outputs, which may list an older config's
+   * users.
+   */
   dropped?: string[];
 }
 
-/** etcd's users and roles, and whether authentication is on. Deleting the resource changes nothing in etcd. */
+/** Manages etcd's users and roles, and whether authentication is on. Deleting the resource changes nothing in etcd. */
 export const authentication: KubeMethods<AuthenticationInputs> = {
   id: ({ spec }) => `${spec.namespace}/${spec.name}`,
 
@@ -51,7 +54,7 @@ export const authentication: KubeMethods<AuthenticationInputs> = {
   isLast: () => true,
 
   async apply(ports, olds, { spec, plan = [], secrets = {}, dropped = [] }) {
-    // The outputs have older versions if a Secret has changed and its password has not.
+    // Record the new version of a Secret that has changed although its password has not.
     const kept = Object.entries(secrets).filter(([user]) => !plan.includes(passwordText(user)));
     return {
       plan: [],
@@ -60,7 +63,7 @@ export const authentication: KubeMethods<AuthenticationInputs> = {
   },
 };
 
-/** If no member can be asked, or a value is unknown, only the config tells what changes. */
+/** Plans from the config alone, for when no member can be queried or a value is unknown. */
 async function checkConfigOnly(
   { report }: ProviderPorts,
   olds: Partial<AuthenticationInputs>,
@@ -77,7 +80,7 @@ function passwordText(user: string): string {
 
 function unlessRefused(error: Error, { report }: ProviderPorts, { awaits }: AwaitingInputs): undefined {
   if (!(error instanceof Refusal)) return void expected(error, "no-answer");
-  // The program may create the Secret of a user.
+  // The program itself may create a user's Secret later in this update.
   if (!awaits || !error.problems.every(({ missing }) => missing)) throw error;
   report.plan(error.problems.map(({ path, rule }) => `${path}: ${rule}. It must exist when the update needs it`));
 }

@@ -23,76 +23,76 @@ import { noteKeyPrefix, prefixed } from "./key-prefix";
 import { EngineReport } from "./report";
 import { Command, type Session } from "./session";
 
-/** Inputs of every dynamic resource. A change of them changes at most the state. */
+/** Inputs of every dynamic resource. Changing them affects at most the state, never the cluster. */
 export interface CommonInputs {
   /** URN of the resource itself, to show progress in its row. */
   resourceUrn: string;
   /** Whether this is a preview. `check` removes it from the inputs. */
   dryRun?: boolean;
-  /** The spec that later resources get, only to read ahead. `check` removes it from the inputs. */
+  /** The spec that later resources will get, so that reads can start early. `check` removes it from the inputs. */
   coming?: EtcdSpec;
-  /** What the state has, for the first resource of a component. `check` removes it from the inputs. */
+  /** The Kubernetes objects in the state. Only a component's first resource gets it. `check` removes it from the inputs. */
   recorded?: RecordedObjects;
-  /** The Kubernetes cluster of an explicit provider. Absent: the cluster of the stack's config or of kubectl. */
+  /** The Kubernetes cluster of an explicit provider. If absent, the stack config or kubectl's context applies. */
   connection?: Connection;
   /** The prefix of config keys in messages, if it is not `etcd`. It is stored, because a destroy does not run the program. */
   keyPrefix?: string;
   [key: string]: unknown;
 }
 
-/** Ports that can remember their answers. Those of hosts and of tests have neither method. */
+/** Ports that can cache reads. The ports for hosts and for tests have neither method. */
 export interface Viewing {
-  /** To be called when a check has its result. */
+  /** Call this when a check has finished. */
   checked?(): void;
-  /** Ports with a new `Memory`, as those of a check. */
+  /** Returns the ports with a fresh read cache (`Memory`), like the ports that a check gets. */
   view?(): this;
 }
 
-/** The ports as a view that asks each question once, if they have one. */
+/** Returns the ports with a fresh read cache, if they support one. */
 export function viewOf<P>(ports: P): P {
   return (ports as { view?(): P } | undefined)?.view?.() ?? ports;
 }
 
-/** The part of a dynamic provider that differs between the resources. `P`: the ports that it needs. */
+/** The resource-specific part of a dynamic provider. `P` is the type of the ports that it needs. */
 export interface Methods<I extends CommonInputs, P> {
   /** The resource's ID in Pulumi's state. */
   id(inputs: I): string;
   /**
-   * Looks at the cluster, in previews and before updates. The result is added to the inputs, so that previews show it.
+   * Reads the cluster, in previews and before updates. The result is added to the inputs, so that previews show it.
    * Throws `Refusal` if the update must not start.
    */
   check(ports: P, olds: Partial<I>, news: I, session: Session): Promise<object>;
-  /** Added to the inputs if a preview cannot look at the cluster. */
+  /** Fallback inputs for when a preview cannot read the cluster. The result of `check` overrides them. */
   inputsWithoutPlan?(olds: Partial<I>, news: I): object;
   /** Whether an update has something to do. */
   diff(olds: I, news: I): boolean;
-  /** Lines for a preview that need the outputs of the last update, which `check` does not get. */
+  /** Extra preview lines that need the outputs of the last update, which `check` does not get. */
   recall?(outputs: I, session: Session): string[];
-  /** Inputs whose change needs a new resource. Pulumi creates it before it deletes the old one. */
+  /** Inputs whose change replaces the resource. Pulumi creates the new one before it deletes the old one. */
   replacing?: readonly (keyof I & string)[];
   /**
-   * Called before Pulumi deletes another resource in order to replace it. `stored`: the inputs of the last update, of which those
-   * that come from there are unknown. A refusal ends the command before anything is deleted.
+   * Called before Pulumi deletes another resource in order to replace it. `stored` holds the inputs of the last update,
+   * in which values from that other resource are unknown. A refusal ends the command before anything is deleted.
    */
   veto?(outputs: I, stored: I): Refusal | undefined;
-  /** Creates the resource, or updates it from `olds`. Returns the outputs besides the inputs. */
+  /** Creates the resource, or updates it from `olds`. Returns the outputs to add to the inputs. */
   apply?(ports: P, olds: Partial<I>, news: I, session: Session): Promise<object>;
   /** Whether `apply` is called. Default: always. */
   needsApply?(news: I): boolean;
-  /** Whether this resource ends the update of its cluster, and so its summary. */
+  /** Whether this is the last resource of its cluster's update, and so finishes the summary. */
   isLast?(news: I): boolean;
   /** The outputs after a refresh, or undefined if the resource is gone. Default: the old outputs. */
   read?(ports: P, outputs: I): Promise<object | undefined>;
-  /** Whether a refresh shows the resource as changed. `outputs`: those before it. Default: no. */
+  /** Whether a refresh shows the resource as changed. `outputs` are from before the refresh. Default: false. */
   drifted?(outputs: I, read: I): boolean;
   delete?(ports: P, outputs: I): Promise<void>;
 }
 
 /**
- * A dynamic provider as Pulumi calls it.
+ * Wraps `methods` in the dynamic provider interface that Pulumi calls.
  *
- * It reads the state of earlier releases, too, which has other field names. The first update writes the new names, and
- * changes nothing in the cluster if nothing else differs.
+ * It also reads state from earlier releases, which used different field names. The first update writes the new names,
+ * and changes nothing in the cluster if nothing else differs.
  *
  * @param connect Opens the ports for a resource.
  */
@@ -103,7 +103,7 @@ export function provider<I extends CommonInputs, P>(
 ) {
   const open = (inputs: I): P | Promise<P> => connect(inputs, command.sessionOf(inputs));
   const parse = (state: object) => fromWire(state) as I;
-  // Pulumi fails on undefined values, at any depth. JSON has none.
+  // Pulumi fails on undefined values at any depth. The JSON round trip removes them.
   const write = (fields: object) => toWire(JSON.parse(JSON.stringify(fields)));
   const renamed = (olds: I, news: I) => (methods.replacing ?? []).filter((field) => olds[field] !== news[field]);
   const apply = async (olds: Partial<I>, news: I) =>
@@ -117,10 +117,11 @@ export function provider<I extends CommonInputs, P>(
     if (!isUnknown(news.spec) && methods.isLast?.(news)) command.logOf(news.resourceUrn)?.finish();
     await logged();
   };
-  /** The CLI may end this process as soon as it has the result, so the messages come first. */
+  /** Flushes the log before returning, because the CLI may end this process as soon as it has the result. */
   const logging = <T>({ resourceUrn }: I, work: () => Promise<T>): Promise<T> =>
     (command.logOf(resourceUrn)?.during(work) ?? work()).finally(logged).catch(failWithCode);
-  // Pulumi also asks for a diff after a read. It then passes the inputs of the last update, with the work that was due then.
+  // Pulumi also calls `diff` after `read`, passing the last update's inputs, whose plan is out of date. So remember
+  // whether the refresh found drift.
   const refreshed = new Map<string, boolean>();
   const checked = new Set<string>();
   return {
@@ -138,27 +139,28 @@ export function provider<I extends CommonInputs, P>(
           .check(ports, before, inputs, command.sessionOf(inputs))
           .finally(() => (ports as Viewing | undefined)?.checked?.());
       };
-      // An update does not stop half-way for a short outage.
+      // Retry once, so that a short outage does not stop an update halfway.
       const patiently = async (): Promise<object> => (await look().catch(tolerate("unreached"))) ?? look();
       const result = await check(inputs, unknownInputs(wanted), inputs.dryRun === false ? patiently : look);
       if (inputs.dryRun && isOldForm(olds) && isRollout(inputs)) new EngineReport(inputs.resourceUrn).plan([NEW_FORM]);
       if (result.failures.length > 0) command.logOf(inputs.resourceUrn)?.fail();
-      // The CLI ends this process after the last check of a preview, also if lines are on their way.
+      // Flush the log: the CLI ends this process after a preview's last check, even if lines are still being sent.
       await logged();
       return { ...result, inputs: write(result.inputs) };
     },
 
-    /** Always says whether there are changes. Otherwise Pulumi would compare the inputs, and show the hidden ones. */
+    /** Always sets `changes`. Otherwise Pulumi would compare the inputs itself and show the hidden ones. */
     async diff(_id: string, olds: object, news: object): Promise<pulumi.dynamic.DiffResult> {
       const [before, after] = [parse(olds), parse(news)];
-      // Pulumi asks without a check what a deletion would replace. `destroy --target` asks too, but is meant to delete.
+      // A `diff` without a prior `check` means that Pulumi is asking what a deletion would replace. `destroy --target`
+      // asks too, but there the deletion is intended.
       const veto = checked.has(after.resourceUrn) ? undefined : methods.veto?.(before, after);
       if (veto && !appliesNothing()) failWithCode(veto);
       const drifted = checked.has(after.resourceUrn) ? undefined : refreshed.get(before.resourceUrn);
       if (drifted !== undefined) return { changes: drifted };
       if (methods.recall) new EngineReport(after.resourceUrn).plan(methods.recall(before, command.sessionOf(after)));
       const fields = renamed(before, after);
-      // An unknown name is most likely the same. The update asks again.
+      // An unknown name is most likely unchanged. The update runs the diff again with the real value.
       const replaces = fields.filter((field) => !isUnknown(after[field])).map(wireName);
       if (fields.length > 0) return { changes: true, ...(replaces.length > 0 && { replaces }) };
       const hasWork = methods.diff(before, after);
@@ -201,7 +203,8 @@ export function provider<I extends CommonInputs, P>(
       const last = command.withPresentConnection(parse(outputs));
       noteKeyPrefix(last);
       const remove = async (): Promise<void> => {
-        // Also with nothing to delete: a failure here ends a destroy before Pulumi forgets the objects that this one depends on.
+        // Runs even if there is nothing to delete: failing here stops a destroy before Pulumi forgets the objects that
+        // this resource depends on.
         if (!(await mayDeleteUnreachable(last, () => open(last)))) await methods.delete?.(await open(last), last);
       };
       await logging(last, remove);
@@ -217,11 +220,11 @@ const ONLY_FOR_CHECK = ["dryRun", "createsNoObjects", "coming", "recorded", "own
 const NEW_FORM =
   "the update rewrites the state of this cluster's resources in the format of this release; that changes nothing in the cluster";
 
-/** Throws the error as Pulumi is to print it. A stack trace helps only with a fault of this package. */
+/** Rethrows the error in the form that Pulumi should print. Only a bug in this package keeps its stack trace. */
 export function failWithCode(cause: Error): never {
   const isExpectedError =
     cause instanceof ConfigError || cause instanceof Refusal || codeOf(cause) !== "ETCD_UNEXPECTED";
-  // A new error, because several resources can fail with the same one.
+  // Create a new error, because several resources can fail with the same one.
   throw Object.assign(new Error(prefixed(failureText(cause)), { cause }), {
     stack: isExpectedError ? "" : cause.stack,
   });
@@ -233,8 +236,8 @@ function isRollout({ resourceUrn }: CommonInputs): boolean {
 }
 
 /**
- * Runs `find` and returns its result with the inputs. Each reason against the update becomes a failure, which the CLI
- * prints next to the resource. A failure names no property, because the CLI would print the property's whole value.
+ * Runs `find` and merges its result into the inputs. Each problem becomes a check failure, which the CLI prints next to
+ * the resource. A failure names no property, because the CLI would print the property's whole value.
  *
  * If an input comes from a resource that this update creates, a preview cannot check anything, and says so.
  */
@@ -255,7 +258,7 @@ async function check(given: CommonInputs, unknown: string[], find: () => Promise
   }
 }
 
-/** Those without which nothing can be checked. */
+/** The essential inputs that are unknown. Nothing can be checked without them. */
 function unknownInputs(inputs: CommonInputs): string[] {
   return ["connection", "spec", "place", "namespace"].filter((key) => isUnknown(inputs[key]));
 }
@@ -273,7 +276,7 @@ function reasons(error: unknown): string[] {
 /** Pulumi's placeholder for a value that a preview does not know. */
 export const UNKNOWN = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 
-/** Whether a preview does not know the value, or a part of it. */
+/** Whether the value, or any part of it, is unknown in this preview. */
 export function isUnknown(value: unknown): boolean {
   return value !== undefined && JSON.stringify(value).includes(UNKNOWN);
 }
@@ -283,25 +286,25 @@ export function ifKnown<T>(value: T): T | undefined {
   return isUnknown(value) ? undefined : value;
 }
 
-/** The owner to claim the cluster for. The first preview does not know the owner's ID: it uses the former owner. */
+/** The owner that claims the cluster. The first preview does not know the owner's ID, so it uses the previous owner. */
 export function claimOf(olds: { owner?: string }, { owner, adopt }: { owner: string; adopt?: string }): OwnerClaim {
   return { owner: ifKnown(owner) ?? olds.owner ?? "not known yet", formerOwner: olds.owner, adopt };
 }
 
-/** Inputs of a resource that needs hosts, issuers, Secrets or kinds which the program itself may create. */
+/** Inputs of a resource whose prerequisites (hosts, issuers, Secrets or CRDs) the program itself may create. */
 export interface AwaitingInputs extends CommonInputs {
   spec: EtcdSpec;
-  /** Only in a preview whose `spec` has assumed values: the same with `NOT_KNOWN` in their places. */
+  /** Only set in a preview whose `spec` contains assumed values: the same spec, with `NOT_KNOWN` in place of each one. */
   sketch?: EtcdSpec | undefined;
-  /** Whether the program may create them: an argument of the cluster is an Output, or the cluster has `dependsOn`. */
+  /** Whether the program may create prerequisites: an argument is an Output, or the cluster has `dependsOn`. */
   awaits?: boolean;
   /** See `UpdateRequest`. `check` removes it from the inputs. */
   createsNoObjects?: boolean;
 }
 
 /**
- * Before an update, waits for the prerequisites that the program creates. In a preview, returns a note for each missing
- * one, unless a plan needs none of them. `tell` then gets the notes.
+ * In an update, waits for the prerequisites that the program creates. In a preview, returns a note for each missing
+ * one. If the plan can be made without them, the notes go to `tell` instead and the result is empty.
  */
 export async function pendingPrerequisites(
   ports: Ports,

@@ -10,7 +10,7 @@ interface Files {
   key: string;
 }
 
-/** `check` finds the files, so a preview knows those that the update leaves alone. */
+/** `check` reads the files, so that a preview knows them unless the update changes them. */
 interface FilesInputs extends CommonInputs, Files {
   spec: EtcdSpec;
   alias: LeafAlias;
@@ -18,7 +18,7 @@ interface FilesInputs extends CommonInputs, Files {
 
 const COMING: Files = { certificate: UNKNOWN, key: UNKNOWN };
 
-/** Reads the Secret of an application. It changes nothing in the cluster. */
+/** Reads an application's Secret. It changes nothing in the cluster. */
 export const clientFiles: KubeMethods<FilesInputs> = {
   id: ({ spec, alias }) => `${spec.namespace}/${spec.name}-${alias}`,
 
@@ -38,7 +38,7 @@ export const clientFiles: KubeMethods<FilesInputs> = {
   diff: (olds, news) => olds.certificate !== news.certificate || olds.key !== news.key,
 };
 
-/** `unseen`: what stands for a Secret that is not found. */
+/** `unseen`: the result if the Secret is not found. */
 async function predictFiles(
   ports: ProviderPorts,
   olds: Partial<FilesInputs>,

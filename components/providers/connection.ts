@@ -10,18 +10,15 @@ export interface ProviderSettings extends ClusterAccess {
 
 /** The Kubernetes cluster of an explicit provider of `@pulumi/kubernetes`. A Pulumi secret. */
 export interface Connection extends ProviderSettings {
-  /** uid of the namespace kube-system as the provider sees it. It identifies the cluster. */
+  /** The uid of the `kube-system` namespace as the provider sees it. It identifies the cluster. */
   kubeSystem: string;
-  /**
-   * In a preview: whether a setting may be missing here, because a preview cannot tell unknown settings from absent
-   * ones.
-   */
+  /** Whether a setting may be missing here, because a preview cannot tell unknown settings from absent ones. */
   guessed?: boolean;
 }
 
 /**
- * A preview that does not know all settings of the provider has found no kubeconfig, or another cluster. The update will know
- * them.
+ * A preview with incomplete provider settings found no kubeconfig, or reached the wrong cluster. The update will have
+ * all settings.
  */
 export class WrongGuess extends Error {}
 
@@ -43,7 +40,7 @@ export async function assertSameCluster(
   ]);
 }
 
-/** Pulumi passes only stored outputs to a refresh or deletion, so these must have the present connection. */
+/** Whether the connection changed. The outputs must keep it current, because a refresh or deletion gets nothing else. */
 export function isReconnected({ connection: before }: Connected, { connection: now }: Connected): boolean {
   // A preview may not know it.
   if (typeof now === "string") return true;

@@ -7,9 +7,9 @@ import { type HeldSecret, secretMethods } from "./held-secret";
 interface CopyInputs extends HeldSecret, AwaitingInputs {
   spec: EtcdSpec;
   alias: Alias;
-  /** Found by `check`: fingerprint of the certificate to copy. */
+  /** Set by `check`: fingerprint of the certificate to copy. */
   fingerprint?: string;
-  /** Found by `check`: whether the copy is up to date. */
+  /** Set by `check`: whether the copy is up to date. */
   current?: boolean;
 }
 
@@ -20,7 +20,7 @@ export const copiedSecret = secretMethods<CopyInputs>({
     const cluster = new Cluster(ports, news.spec);
     const wanted = await wantedCopy(cluster, news.alias);
     const current = !(await differs(cluster, wanted));
-    // The state has the fingerprint of the copy's text, which may have empty lines.
+    // Fingerprint an up-to-date copy as it is: its text may contain empty lines, and the state has that fingerprint.
     const kept = current ? await cluster.secret(wanted.secretName) : undefined;
     return { fingerprint: fingerprint((kept ?? wanted.material).certificate), current };
   },

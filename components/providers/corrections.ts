@@ -12,15 +12,15 @@ import {
   tolerate,
 } from "../../rollout";
 
-/** What the first resource finds of the corrections that Pulumi makes before the members' turn. */
+/** Cleanup after a failed install, detected by Identity's `check` because Pulumi does it before Rollout runs. */
 export interface Corrections {
-  /** The headless Service of a cluster that has never formed, if that gets another name or namespace. By `fullName`. */
+  /** The `fullName` of the old headless Service, if a cluster that never formed gets a new name or namespace. */
   formerService?: string | undefined;
-  /** Whether the claim for snapshots has never had a volume, and gets another StorageClass. */
+  /** Whether the backup PVC is recreated: it was never bound, and its StorageClass changes. */
   remakesBackupClaim?: true | undefined;
-  /** That class in the config. The claim is read only if it changes. */
+  /** The configured StorageClass of the backup PVC. The PVC is only read when this changes. */
   backupClass?: string | undefined;
-  /** Present if a restore or migration that has failed is removed from the former place. `learner`: the ID of its member. */
+  /** Set if a failed restore or migration must be removed from the old location. `learner`: the ID of its member. */
   seeded?: { learner?: string | undefined } | undefined;
 }
 
@@ -40,7 +40,7 @@ export async function findCorrections(
   const backupClass = volume && (volume.class ?? "(default)");
   if (!place) return { backupClass };
   const left = new Cluster(ports, { ...spec, ...place });
-  // Rollout knows the former place only if an update has got past it.
+  // Rollout knows the old location only if an update got past it.
   const isUnknown = recorded?.names.includes(fullName({ kind: place.workload.kind, metadata: place })) === false;
   const attempt = isUnknown && isMoved(left.spec, spec) ? await findSeeded(left, { owner }, spec) : undefined;
   const found = { backupClass, seeded: attempt && { learner: attempt.seed?.learner?.id } };

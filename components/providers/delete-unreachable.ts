@@ -11,12 +11,12 @@ const KEPT =
   "Once you can connect, run pulumi up before any other command: it imports the objects that Pulumi's Kubernetes provider has just forgotten. " +
   "If Kubernetes is really gone, run `pulumi state delete --force --target-dependents URN` with the URN of the component, which `pulumi stack --show-urns` prints";
 
-/** By address, so that all resources of a command wait only once. */
+/** Cached by API server address, so that all resources of a command share one wait. */
 const absent = new Map<string, Promise<boolean>>();
 
 /**
- * Whether Kubernetes is gone, and the provider's `deleteUnreachable` says to forget its resources then. Throws if it says so, and
- * Kubernetes can neither be used nor is gone.
+ * Whether to drop the resource from the state, because `deleteUnreachable` is set and the Kubernetes cluster is gone.
+ * Throws if it is set and the cluster is unusable but not known to be gone.
  */
 export async function mayDeleteUnreachable(
   outputs: { connection?: Connection | undefined; resourceUrn: string },

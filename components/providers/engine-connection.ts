@@ -7,8 +7,8 @@ const CHECK_INTERVAL_MS = 1000;
 const LOST_AFTER = 3;
 
 /**
- * Address of the Pulumi engine that started this process; undefined in tests. It is an argument of the process, after the flags
- * that the CLI passes on with `--logflow` or `--tracing`. The value of `--tracing` can be an address, too.
+ * Address of the Pulumi engine that started this process; undefined in tests. It is a process argument, after the flags
+ * that the CLI forwards with `--logflow` or `--tracing`. The value of `--tracing` can be an address, too.
  */
 export function engineAddress(): string | undefined {
   return process.argv.slice(2).findLast((argument) => ADDRESS.test(argument));
@@ -17,16 +17,17 @@ export function engineAddress(): string | undefined {
 let watching = false;
 
 /**
- * Ends this process when its Pulumi CLI has ended. A killed CLI does not end its provider processes, and one of them
- * could otherwise restart members at the same time as the next update. The next update continues the interrupted one.
- * After Ctrl-C the CLI itself waits for the running step.
+ * Exits when the Pulumi CLI is gone. A killed CLI leaves its provider processes running, and one of them could restart
+ * members at the same time as the next update, which resumes the interrupted one. After Ctrl-C, the CLI itself waits
+ * for the running step.
  */
 export function endWithEngine(end: () => void = () => process.exit(1)): void {
   const [, name, ipv6, port] = ADDRESS.exec(engineAddress() ?? "") ?? [];
   const host = name ?? ipv6;
   if (watching || !host) return;
   watching = true;
-  // The CLI's pipes close with it. Pulumi would print the error of a write to the same pipe, endlessly, and no timer would fire.
+  // The pipes close with the CLI. Pulumi would report each write error to the same pipe in an endless loop, and no
+  // timer would fire.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => {});
   let failures = 0;
   const look = async () => {

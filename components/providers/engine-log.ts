@@ -12,18 +12,18 @@ export interface LogLine {
   ephemeral: boolean;
 }
 
-/** The call and the numbers of Pulumi's plugin protocol (engine.proto). See docs/adr/0024-private-parts-of-libraries.md. */
+/** The method and enum values from Pulumi's engine.proto. See docs/adr/0024-private-parts-of-libraries.md. */
 const LOG = "/pulumirpc.Engine/Log";
 const SEVERITIES = { info: 1, warning: 2 };
 const DEADLINE_MS = 5000;
 
-/** Lines that the engine has not confirmed yet. They go one at a time, because it prints them as they arrive. */
+/** Lines that the engine has not acknowledged yet. They are sent one at a time, because it prints in order of arrival. */
 const waiting: LogLine[] = [];
 let sending: Promise<void> | undefined;
 let client: Grpc.Client | undefined;
 let hasExplained = false;
 
-/** Shows a line to the user. Never fails: what the engine does not take goes to stderr, which the CLI prints as well. */
+/** Shows a line to the user. Never fails: if the engine does not accept it, it goes to stderr, which the CLI prints. */
 export function log(line: LogLine): void {
   waiting.push({ ...line, message: prefixed(line.message) });
   const address = engineAddress();
@@ -31,7 +31,7 @@ export function log(line: LogLine): void {
   else printWaiting("no argument of the provider process is its address");
 }
 
-/** Resolves when all lines so far are with the engine or on stderr. */
+/** Resolves when all lines so far have reached the engine or stderr. */
 export async function logged(): Promise<void> {
   await sending;
 }
@@ -42,7 +42,7 @@ async function sendWaiting(address: string): Promise<void> {
   try {
     for (; waiting[0]; waiting.shift()) await send(address, waiting[0]);
   } catch (error) {
-    // All of them: the CLI would not wait for one deadline after the other.
+    // Print all remaining lines: the CLI would not wait for each one to time out.
     printWaiting((error as Error).message);
   } finally {
     process.off("exit", atExit);
@@ -50,10 +50,10 @@ async function sendWaiting(address: string): Promise<void> {
   }
 }
 
-/** With a client of this package's gRPC: the SDK's stubs accept only objects of the SDK's copy. */
+/** Uses this package's own gRPC client, because the SDK's stubs accept only objects from the SDK's copy of gRPC. */
 async function send(address: string, line: LogLine): Promise<void> {
   const { Client, credentials } = require("@grpc/grpc-js") as typeof Grpc;
-  // The engine is on this machine, whatever proxy the environment names.
+  // The engine runs on this machine, so ignore any proxy in the environment.
   client ??= new Client(address, credentials.createInsecure(), { "grpc.enable_http_proxy": 0 });
   const engine = client;
   await new Promise<void>((resolve, reject) => {
@@ -72,7 +72,7 @@ function encode({ severity, message, urn, ephemeral }: LogLine): Buffer {
   return Buffer.from(writer.finish());
 }
 
-/** The CLI shows stderr under the stack, so each line names its resource. Lines for a row alone would only pile up there. */
+/** The CLI shows stderr under the stack, so each line names its resource. Ephemeral lines would pile up, so drop them. */
 function printWaiting(reason: string): void {
   for (const { urn, message, severity } of waiting.splice(0).filter(({ ephemeral }) => !ephemeral)) {
     if (!hasExplained)

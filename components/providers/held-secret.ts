@@ -4,12 +4,12 @@ import type { ProviderPorts } from "./ports";
 import { aroundChecks, type KubeMethods } from "./read-only";
 import type { Session } from "./session";
 
-/** Inputs of a resource that stands for a certificate's Secret. */
+/** Inputs of a resource that represents a certificate's Secret. */
 export type HeldSecret = CommonInputs & CertificateSecret;
 
 type SecretMethods<I extends HeldSecret> = Partial<KubeMethods<I>>;
 
-/** The methods for such a resource. It deletes the Secret only once no pod mounts it. */
+/** Provider methods for a `HeldSecret`. The Secret is deleted only once no pod mounts it. */
 export function secretMethods<I extends HeldSecret>({ apply, ...methods }: SecretMethods<I>): KubeMethods<I> {
   const all: KubeMethods<I> = {
     id: ({ namespace, secretName }) => `${namespace}/${secretName}`,
@@ -35,7 +35,7 @@ export function secretMethods<I extends HeldSecret>({ apply, ...methods }: Secre
 }
 
 /**
- * Stands for a Secret that cert-manager writes. The Certificate depends on this resource, so the Secret is deleted
+ * Represents a Secret that cert-manager writes. The Certificate depends on this resource, so the Secret is deleted
  * after the Certificate.
  */
 export const certificateSecret = secretMethods({ delete: releaseIssuedSecret });

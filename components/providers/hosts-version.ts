@@ -6,11 +6,11 @@ export interface VersionInputs {
   access: HostsAccess;
   /** The package's default. Absent if the arguments have a version. */
   defaultVersion?: string;
-  /** Found by `check`: the stack's default. It stays while `version` is set, so that a revert returns to it. */
+  /** Set by `check`: the stack's default version. It is kept while `version` is set, so that a revert returns to it. */
   keptVersion?: string;
 }
 
-/** The inputs that change if the stack's default version takes the place of the package's. */
+/** The inputs that change when the stack's default version overrides the package's. */
 export async function keepVersion(
   ports: Ports,
   olds: Partial<VersionInputs>,
@@ -28,7 +28,8 @@ async function firstVersion(
 ): Promise<string> {
   const isInDoubt = last ? last.version !== spec.version : typeof access.adopt === "string";
   if (!isInDoubt) return spec.version;
-  // The first release has stored its default whatever the binary was. The other checks report hosts that do not answer.
+  // The first release stored its default version regardless of the binary, so query the members. Other checks report
+  // hosts that do not respond.
   const known = last ?? spec;
   return (await reportedVersion(new Cluster(ports, known)).catch(tolerate("no-answer", "other"))) ?? known.version;
 }

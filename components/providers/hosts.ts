@@ -38,7 +38,7 @@ interface HostsInputs extends AwaitingInputs, VersionInputs {
   owner: string;
   /** PEM. */
   ca?: string;
-  /** Certificates with their keys, by folder on the hosts. A Pulumi secret. */
+  /** Certificates with their keys, keyed by directory on the hosts. A Pulumi secret. */
   leaves?: Record<string, HandedLeaf>;
   /** See `HostsRequest`. A Pulumi secret. */
   formerLeaves?: HandedLeaf[];
@@ -48,7 +48,7 @@ interface HostsInputs extends AwaitingInputs, VersionInputs {
   rootPassword?: string;
   /** See `HostsRequest`. `check` removes it from the inputs. */
   adopting?: Pick<HostsRequest, "program" | "hasCaKey">;
-  /** Found by `check`, as are the fields below. */
+  /** Set by `check`, as are the fields below. */
   operation?: LastOperation["operation"];
   plan?: string[];
   cost?: Cost;
@@ -107,7 +107,7 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
   },
 
   inputsWithoutPlan: (olds, news) => ({
-    // Otherwise a saved plan would not allow the update to have one.
+    // Mark it as unknown, or a saved plan would not allow the update to set it.
     ...(news.dryRun && { operation: UNKNOWN }),
     cost: unknownCost(mayRun(olds, news)),
     discarded: olds.discarded,
@@ -120,7 +120,7 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
 
   async apply(own, olds, news, session) {
     const ports = withFormer(own, olds, news, session);
-    // New settings must reach the state even if members are down: a destroy has no others.
+    // New access settings must reach the state even if members are down, because a destroy uses the stored ones.
     if (goneHosts(news).length > 0 || (!same(olds.access, news.access) && !changesHosts(olds, news)))
       return { ...olds, ...news };
     const outcome = await carryOutHosts(
@@ -143,14 +143,14 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
 const UNKNOWN_PASSWORD =
   "rootPassword comes from a resource that this update creates or changes: the steps are checked and planned during the update";
 
-/** Members on hosts serve a certificate as soon as it is written. */
+/** Waits until new certificates are valid, because members on hosts serve a certificate as soon as it is written. */
 async function awaitNewCertificates(ports: Ports, olds: Partial<HostsInputs>, news: HostsInputs): Promise<void> {
   const leavesOf = ({ leaves, formerLeaves }: Partial<HostsInputs>): string[] =>
     [leaves, formerLeaves].flatMap((all) =>
       isUnknown(all) ? UNKNOWN : Object.values<HandedLeaf>(all ?? {}).map(({ certificate }) => certificate),
     );
   if (same([olds.ca, leavesOf(olds)], [news.ca, leavesOf(news)])) return;
-  // The clock learns the hosts' time from it. The plan reports hosts that do not answer.
+  // The ping tells the clock the hosts' time. The plan reports hosts that do not respond.
   await ports.members.ping().catch(tolerate(...ANY_FAILURE));
   const { dryRun, ownServer } = news;
   await awaitValidity(ports, { news: [news.ca], olds: [olds.ca], key: ownServer && "tls.ca.generation", dryRun });
@@ -172,7 +172,7 @@ function goneHosts({ access }: HostsInputs): string[] {
   return access.hosts.flatMap(({ name, gone }) => (gone ? [name] : []));
 }
 
-/** With a host that is given up, an update only prepares the destroy. */
+/** While a host is marked `gone`, an update only prepares for a destroy. */
 function checkGivenUp({ report }: Ports, olds: Partial<HostsInputs>, news: HostsInputs): object {
   const gone = goneHosts(news);
   if (!same([olds.spec, olds.ca], [news.spec, news.ca])) {
@@ -214,7 +214,7 @@ function earlierOf({ spec, ca }: Partial<HostsInputs>): EarlierHosts | undefined
   return spec && { spec, ca };
 }
 
-/** Machines that the config has dropped are reached with the settings of the last update. */
+/** Adds access to the hosts that were removed from the config, using the SSH settings of the last update. */
 function withFormer(ports: Ports, olds: Partial<HostsInputs>, news: HostsInputs, session: Session): Ports {
   const former = droppedHosts(olds.spec, news.spec).flatMap((place) => {
     const ssh = olds.access?.hosts.find(({ name, gone }) => name === place.name && !gone);
@@ -227,7 +227,7 @@ function withFormer(ports: Ports, olds: Partial<HostsInputs>, news: HostsInputs,
 function portsOf({ spec, access, resourceUrn, dryRun, rootPassword }: HostsInputs, session: Session): Ports {
   const opened = session.command.hosts;
   endWithEngine();
-  // Only a check knows `dryRun`. It reads each thing once.
+  // `dryRun` is only set during a check, and checks cache their reads.
   const isCheck = dryRun !== undefined;
   const key = JSON.stringify([spec.name, spec.hosts, access, isCheck, rootPassword]);
   const memory = opened.get(key)?.memory ?? (isCheck ? new Memory() : undefined);

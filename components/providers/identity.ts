@@ -34,44 +34,51 @@ import { checkRoute, claimPlace, type Preflight, reviewWorkload } from "./prefli
 import { namespaceRefusal, oldDependenciesRefusal } from "./replacements";
 
 interface IdentityInputs extends CommonInputs, Preflight, Corrections {
-  /** Organization, project and stack: the owner's name for people. */
+  /** Organization, project and stack: the human-readable name of the owner. */
   stack: string;
-  /** Where the cluster is. Absent on hosts: there the rollout itself checks the owner. */
+  /** Where the cluster runs. Absent on hosts, where HostRollout checks the owner itself. */
   place?: Pick<EtcdSpec, "name" | "namespace" | "workload">;
   createNamespace?: boolean;
-  /** The owner from which to take over the cluster. */
+  /** The previous owner from which to adopt the cluster. */
   adopt?: string;
-  /** Found by `check`: whether this update takes the cluster over. */
+  /** Set by `check`: whether this update adopts the cluster. */
   adopts?: boolean;
-  /** The URN under which this stack's own state has the owner in `adopt`. */
+  /** The URN in this stack's own state that has the owner named by `adopt`, if any. */
   knownAs?: string;
-  /** Found by a preview: the owner of the workload, if this may be its component under a new name. */
+  /** Set by a preview: the workload's owner, which may be this same component under its old name. */
   otherOwner?: string;
   /** The owner's ID, which exists only in this stack's state. */
   ownerId?: string;
   /**
-   * The version of etcd if the arguments have none. The program offers the package's default; `check` prefers the one in
-   * the state, then that of a running cluster. It stays while `version` is set, so that a revert returns to it.
+   * The etcd version to use if the arguments have none. The program passes the package's default; `check` prefers the
+   * version in the state, then that of a running cluster. It is kept while `version` is set, so that a revert returns
+   * to it.
    */
   defaultVersion?: string;
-  /** The default of `pod.liveness`: that of the running members, so that none restarts because of it. */
+  /** The default for `pod.liveness`. It matches the running members, so that it causes no restart. */
   liveness?: Liveness;
-  /** The default of `backup.volume.size`. The program offers one for a new volume; `check` prefers that of an existing one. */
+  /**
+   * The default for `backup.volume.size`. The program passes one for a new volume; `check` prefers an existing PVC's
+   * size.
+   */
   backupSize?: string;
   /** On hosts: the default of `rollCall`. False for stacks of earlier releases, whose user data must not change. */
   rollCall?: boolean;
   /** On hosts: see `installScript`. Absent for stacks of 0.3.0 and earlier, for the same reason. */
   enablesFirst?: true;
-  /** Found by `check`. No update has it, so Pulumi refuses a plan that such a preview has saved, before the first change. */
+  /**
+   * Set by `check` in a read-only preview. An update never sets it, so Pulumi rejects a plan saved by such a preview
+   * before changing anything.
+   */
   readOnlyPreview?: true;
 }
 
 const LOSS = "the members and their volumes";
 
 /**
- * The owner of the cluster: an ID that is created with the stack's state, and that stays if stack, project or backend
- * are renamed. It is the first resource of a cluster, so that an update of another stack's cluster fails before it
- * changes anything.
+ * The owner of the cluster: an ID that is created with the stack's state and survives a rename of the stack, project or
+ * backend. It is the cluster's first resource, so that an update of another stack's cluster fails before it changes
+ * anything.
  */
 export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
   id: ({ ownerId }) => ownerId!,
@@ -82,7 +89,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const knownAs = ifKnown(news.knownAs);
     if (knownAs && olds.ownerId === undefined)
       throw new CodedError("ETCD_NAME_IN_USE", renamedText(knownAs, news.resourceUrn));
-    // A preview must not invent an ID, because the update would invent another one.
+    // A preview must not generate an ID, because the update would generate a different one.
     const ownerId = olds.ownerId ?? (dryRun ? undefined : randomUUID());
     const kept = ownerId === undefined ? {} : { ownerId };
     if (!place) return { ...kept, ...scriptDefaults(olds) };
@@ -91,7 +98,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const route = await checkRoute(olds, news, () => ports.kube.workload(place as EtcdSpec), command);
     if (route.stop) return { ...kept, ...route };
     const coming = ifKnown(news.coming);
-    // Pulumi writes the Services before it checks the rollout.
+    // Check permissions now, because Pulumi writes the Services before it checks Rollout.
     if (!dryRun && coming) await assertPermissions(new Cluster(ports, coming));
     const isReadOnly = early(isReadOnlyPreview(ports, news, place.namespace, session));
     if (createNamespace && olds.ownerId === undefined) await assertOwnNamespace(ports, place);
@@ -115,7 +122,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     session.recordedWorkload = news.recorded?.uids[news.recorded.names.indexOf(workloadName)];
     session.recorded = news.recorded;
     const adopts = step !== undefined;
-    // Not in `apply`: Pulumi also writes objects in updates in which this resource has no difference.
+    // This cannot be in `apply`: Pulumi also writes objects in updates where this resource has no diff.
     if (dryRun === false && news.coming) {
       await existing;
       await keepForeignFields(ports, objectsOf(news.coming), news.recorded);
@@ -126,7 +133,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const isSizeOpen = backupSize !== undefined && (olds.backupSize === undefined || adopts);
     const { formerService, backupClass, seeded, ...found } = await corrections;
     if (olds.place && !formerService) await assertUnmoved(ports, olds.place, place, coming, news.recorded);
-    // Pulumi may ignore the class of a claim that it has imported, and would then not create it again.
+    // Pulumi may ignore the StorageClass of a PVC that it imported, and would then not recreate the PVC.
     const isImported = Object.keys((await existing) ?? {}).some((key) => key.startsWith("PersistentVolumeClaim"));
     const remakesBackupClaim = isImported ? undefined : found.remakesBackupClaim;
     session.remakesBackupClaim = remakesBackupClaim === true;
@@ -163,7 +170,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
       await clearLeftPlace(ports!, { ...spec, ...olds.place }, spec, { owner: ownerText(stack, ownerId!), holder });
     if (remakesBackupClaim) await deleteUnusedBackupClaim(ports!, place!);
     if (reclaims) await reclaimFields(ports!, place!);
-    // Pulumi may write the workload in an update without a rollout, as for a new name of the stack.
+    // Pulumi may write the workload in an update without a rollout, for example after the stack is renamed.
     if (shares) await shareFields(ports!, place!);
     return {};
   },
@@ -176,7 +183,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     backupSize: news.backupSize && (olds.backupSize ?? news.backupSize),
   }),
 
-  // New values must reach the outputs: a preview takes a missing one for unknown, and all that follows from it.
+  // New values must reach the outputs, because a preview treats a missing output, and all that depends on it, as unknown.
   diff: (olds, news) =>
     olds.stack !== news.stack ||
     olds.defaultVersion !== news.defaultVersion ||

@@ -18,7 +18,7 @@ import { checkRoute, type Preflight } from "./preflight";
 import { namespaceRefusal, oldDependenciesRefusal } from "./replacements";
 import type { Route } from "./route";
 
-/** How the last generation of an issuer was reached. The state of earlier releases has only the connection. */
+/** How the issuer's previous generation reached Kubernetes. State from earlier releases has only the connection. */
 export interface FormerRoute extends Pick<Preflight, "route"> {
   secretName: string;
   connection?: Connection | undefined;
@@ -26,9 +26,9 @@ export interface FormerRoute extends Pick<Preflight, "route"> {
 
 interface IssuerInputs extends HeldSecret, Preflight {
   issuer: IssuerSpec;
-  /** Where the config has the issuer's keys. */
+  /** The config path of the issuer's settings. */
   path: string;
-  /** Absent for the issuer of a cluster, whose owner is checked before. */
+  /** Absent for a cluster's own issuer, because Identity has already checked the owner. */
   stack?: string;
   /** Whether the program may create cert-manager, or the issuer that signs the CA. */
   awaits?: boolean;
@@ -36,17 +36,17 @@ interface IssuerInputs extends HeldSecret, Preflight {
   knownAs?: string;
   /** Present if the state has only other generations. `check` removes it from the inputs. */
   former?: FormerRoute;
-  /** Found by `check`: the objects that somebody has deleted. */
+  /** Set by `check`: the objects that were deleted outside Pulumi. */
   drift?: string[];
-  /** Found by `check`, for policies: the CA that a new name replaces. */
+  /** Set by `check`, for policies: the CA that is replaced because the issuer's name changes. */
   replaces?: string | undefined;
 }
 
 const LOSS = "the key of the CA";
 
 /**
- * Stands for the Secret with the key of an issuer's CA. All objects of the issuer depend on it, so its check comes before any of
- * them changes, and the key is deleted last.
+ * Represents the Secret with the private key of an issuer's CA. All of the issuer's objects depend on it, so it is
+ * checked before any of them changes, and the key is deleted last.
  */
 export const issuerSecret = secretMethods<IssuerInputs>({
   async check(ports, olds, { path, stack, awaits, dryRun, ...news }, session) {
@@ -65,7 +65,7 @@ export const issuerSecret = secretMethods<IssuerInputs>({
     if (news.replacesNamespace && (await key())) throw namespaceRefusal(news.namespace, LOSS);
     const isNew = olds.secretName !== news.secretName || olds.namespace !== news.namespace;
     const [found, foreign] = await Promise.all([
-      // A cluster reports the missing signer of its own issuer without holding an update up.
+      // If a cluster's own issuer has lost its signer, the cluster reports that without blocking the update.
       ownIssuerProblems(ports, issuer, path, stack === undefined && same(olds.issuer, issuer)),
       isNew && stack !== undefined ? foreignIssuerProblems(ports, issuer, stack) : [],
     ]);
@@ -77,12 +77,12 @@ export const issuerSecret = secretMethods<IssuerInputs>({
     if (problems.length > 0) throw new Refusal(problems);
     const objects = renderOwnedIssuer(issuer, stack);
     const [drift, existing] = await Promise.all([
-      // An update that has stopped here may not have created them yet.
+      // An update that stopped at this resource may not have created the objects yet.
       isNew || olds.stop ? [] : deletedObjects(ports, objects),
       findExisting(ports, objects, { recorded: news.recorded, before: olds.existing, isNew }),
     ]);
     if (dryRun === false) await keepForeignFields(ports, objects, news.recorded);
-    // An update with a refresh creates them right after this check.
+    // An update with `--refresh` recreates the objects right after this check.
     for (const line of drift) ports.report.warn(dryRun ? line : `${line}, unless this is such an update`);
     return { ...route, existing, replaces, ...(drift.length > 0 && { drift }) };
   },
@@ -100,7 +100,7 @@ export const issuerSecret = secretMethods<IssuerInputs>({
   delete: releaseIssuedSecret,
 });
 
-/** In another namespace or under another name, the issuer gets another key. Clusters can follow only the name. */
+/** A new name or namespace gives the issuer a new key. Clusters can follow a new name, but not a new namespace alone. */
 async function findReplacedCa(
   { kube, report }: ProviderPorts,
   olds: Partial<IssuerInputs>,
@@ -114,7 +114,10 @@ async function findReplacedCa(
   return `the CA ${namespace}/${secretName}`;
 }
 
-/** The next generation finds the route in the outputs, which Pulumi writes only in an update. New credentials do not matter. */
+/**
+ * Whether the stored route must be updated. The next generation reads it from the outputs, which Pulumi writes only in
+ * an update. New credentials do not count.
+ */
 function isOutdated(stored: Route | undefined, route: Route | undefined): boolean {
   const essence = ({ provider, cluster, identifier }: Route): unknown[] => [provider?.urn, cluster, identifier];
   return stored !== undefined && route !== undefined && !same(essence(stored), essence(route));

@@ -35,7 +35,7 @@ export function kubernetesProviders(
   const open = async (inputs: CommonInputs, session: Session): Promise<ProviderPorts> =>
     withLabelling(await connect(inputs, session), inputs, session);
   return {
-    // On hosts, the owner is only an ID in the state.
+    // On hosts, Identity is only an ID in the state and needs no ports.
     identity: provider((inputs, session) => (inputs.place ? open(inputs, session) : undefined), identity, command),
     trustBundle: provider(open, forReaders(withClusterChecks(trustBundle)), command),
     certificateSecret: provider(open, forReaders(certificateSecret), command),
@@ -50,7 +50,7 @@ export function kubernetesProviders(
   };
 }
 
-/** A LeafSecret has no spec, but the name of its cluster and the `commonMetadata` for its Secret. */
+/** Applies `commonMetadata` to written objects. A LeafSecret has no spec, so it passes that and the cluster's name. */
 function withLabelling(ports: ProviderPorts, inputs: CommonInputs, session: Session): ProviderPorts {
   const labelling = (inputs.spec ?? { name: inputs.cluster, commonMetadata: inputs.commonMetadata }) as Labelling;
   if (!labelling.commonMetadata && !session.recorded) return ports;
@@ -58,7 +58,10 @@ function withLabelling(ports: ProviderPorts, inputs: CommonInputs, session: Sess
   return { ...ports, ...view, kube: labellingPort(ports.kube, labelling, session.recorded) };
 }
 
-/** The check of a resource that restarts members, side by side with that of its surroundings, whose refusal counts first. */
+/**
+ * Runs the cluster-level checks in parallel with the check of a resource that restarts members. If both fail, the
+ * cluster-level error is reported.
+ */
 function withClusterChecks<I extends AwaitingInputs>(methods: KubeMethods<I>): KubeMethods<I> {
   return aroundChecks(methods, (check) => async (ports, olds, news, session) => {
     const warned = news.dryRun && warnOfOtherUpdate(ports, news.spec, session);
@@ -70,14 +73,14 @@ function withClusterChecks<I extends AwaitingInputs>(methods: KubeMethods<I>): K
   });
 }
 
-/** The cluster of the state is here, and restarted members would find each other. */
+/** Throws unless this context has the cluster from the state, and restarted members could find each other. */
 async function assertReachableCluster(
   ports: ProviderPorts,
   { spec }: Partial<AwaitingInputs>,
   { dryRun }: AwaitingInputs,
 ): Promise<void> {
   if (!spec) return;
-  // A preview cannot tell whether Pulumi is about to create the Service again.
+  // A preview cannot tell whether Pulumi is about to recreate the Service.
   const needed = dryRun
     ? []
     : renderServices(spec).filter(({ metadata }) => metadata.name === headlessServiceName(spec));

@@ -2,7 +2,7 @@ import type { Timeline } from "../state/outputs";
 
 /** The duration of the last operation, as an estimate for the next one; undefined if it had no restarts. */
 export function lastRun({ operation, completedAt, __timeline, ...own }: LastRun): string | undefined {
-  // In records of earlier releases, at most the timeline has the rolling restart of TrustBundle.
+  // In records from earlier releases, TrustBundle's rolling restart appears only in the timeline, if at all.
   const steps = __timeline?.steps ?? [];
   const restarts = Math.max(steps.filter(({ restart }) => restart).length, own.restarts?.length ?? 0);
   if (restarts === 0 || own.durationMs === undefined || completedAt === undefined) return undefined;

@@ -11,7 +11,7 @@ interface LeafInputs extends HeldSecret {
   /** A Pulumi secret. */
   key: string;
   ca: string;
-  /** Found by `check`: whether the Secret still has the content of the last update. */
+  /** Set by `check`: whether the Secret still has the content of the last update. */
   intact?: boolean;
 }
 

@@ -46,16 +46,17 @@ interface MembershipInputs extends CommonInputs {
   spec: EtcdSpec;
   /** When the last rollout ended. The cluster is verified after every rollout. */
   rolloutCompletedAt: string;
-  /** Found by `check`: how the cluster differs from an unchanged spec. */
+  /** Set by `check`: how the cluster has drifted from an unchanged spec. */
   drift?: string[];
   /** Identifies this instance of the resource during a migration. Absent in the state of earlier releases. */
   instance?: string;
-  /** The certificates whose files the program has asked for. */
+  /** The certificates whose files the program has copied with `client().files()`. */
   copied?: LeafAlias[];
-  /** Found by `check`. */
+  /** Set by `check`: when trust expires, as of this check. */
   horizon?: FoundTrustExpiry | undefined;
-  /** Only in the outputs. */
+  /** An output: when trust expires, as of the last update or refresh. */
   trustHoldsUntil?: string;
+  /** An output: imminent outages that the last update found and did not prevent. */
   outages?: NearOutages;
 }
 
@@ -72,7 +73,7 @@ export const membership: KubeMethods<MembershipInputs> = {
     const { outages, horizon } = await reportTrustExpiry(ports, news, await lifetimes, issuers);
     if (!news.dryRun) session.command.logOf(news.resourceUrn)?.setDue(dueOf(ports, news, await lifetimes));
     const reasons = await findDrift(cluster);
-    // Pulumi truncates long inputs, so the reasons are also warnings. If the workload is missing, the plan says so already.
+    // Pulumi truncates long inputs, so also log the reasons as warnings. The plan already reports a missing workload.
     if (reasons.length > 0 && (await cluster.workload())) for (const reason of reasons) ports.report.warn(reason);
     const objects = await Promise.all([
       bootstrapDrift(cluster),
@@ -87,7 +88,8 @@ export const membership: KubeMethods<MembershipInputs> = {
 
   inputsWithoutPlan: () => ({ drift: [] }),
 
-  // The dates in the outputs, and the alert that is built from them, must not outlast an outage that somebody has averted.
+  // Also update if the stored dates are stale or an outage was recorded, so that neither they nor the alert built from
+  // them outlive a problem that has been fixed.
   diff: (olds, news) =>
     needsVerification(olds, news) ||
     (news.drift ?? []).length > 0 ||
@@ -106,8 +108,9 @@ export const membership: KubeMethods<MembershipInputs> = {
       ? await verifyMembership(cluster, !isOnlyRotated(olds.spec, spec))
       : await verifyFirstStart(cluster);
     log?.done(`${olds.spec ? "check" : "start and check"} ${facts.members.map(({ name }) => name).join(", ")}`);
-    // A failing issuer counts only in an update without steps, so that a repair can succeed.
+    // Report failing issuers only in an update without steps, so that an update that repairs something can succeed.
     const asksIssuers = !whole?.steps.length && same(olds.spec, spec);
+    // `early` starts these reads now. An error surfaces only where the result is awaited.
     const outlook = early(
       cluster.retry("the dates of certificates and snapshots", () => {
         const viewed = new Cluster(viewOf(ports), spec);
@@ -121,6 +124,7 @@ export const membership: KubeMethods<MembershipInputs> = {
     const deleted = early(
       cluster.retry("the Services to be read", () => deletedObjects(ports, supportingObjectsOf(spec))),
     );
+    // Every member has been seen running, so from here on no member may start without data.
     await closeBootstrap(cluster);
     await markVolumes(cluster);
     await removeBackupAccount(cluster);
@@ -138,12 +142,15 @@ export const membership: KubeMethods<MembershipInputs> = {
     return outputs;
   },
 
-  /** Pulumi deletes this resource before the workload, also in a state that has no Migration. */
+  /**
+   * Takes the members out of an unfinished migration. Pulumi deletes this resource before the workload, even if the
+   * state has no Migration resource.
+   */
   async delete(ports, { spec, instance }) {
     if (!(await isMigrating(ports, spec))) return;
     const marks = await readMarks(ports, spec);
     if (marks?.membership !== undefined && marks.membership !== instance) return;
-    // In the state of earlier releases, nothing protected comes before this resource.
+    // In state from earlier releases, no protected resource is deleted before this one, so enforce `protect` here.
     if (!marks && configProtectsMigration())
       throw new Refusal([
         codedProblem(
@@ -161,7 +168,7 @@ export const membership: KubeMethods<MembershipInputs> = {
   read: async (ports, outputs) => ({ ...outputs, ...(await timeDependentOutputs(new Cluster(ports, outputs.spec))) }),
 };
 
-/** The part of the check that asks no member. `lifetimes`: see `previewOutputs`. */
+/** The part of the check that queries no member. `lifetimes`: see `previewOutputs`. */
 async function checkObjects(
   ports: ProviderPorts,
   olds: Partial<MembershipInputs>,
@@ -182,7 +189,7 @@ function willVerify(olds: Partial<MembershipInputs>, news: MembershipInputs, ses
   return !session.onlyReconnects && needsVerification(olds, news);
 }
 
-/** Warns of objects that somebody has deleted. Those that are new in this config do not count, since a preview creates none. */
+/** Warns about objects deleted outside Pulumi. Skips objects that are new in this config, as a preview creates none. */
 async function reportDeleted(ports: ProviderPorts, last: EtcdSpec | undefined, spec: EtcdSpec): Promise<string[]> {
   const nameOf = ({ kind, metadata }: KubeObject): string => `${kind} ${metadata.name}`;
   const known = last ? supportingObjectsOf(last).map(nameOf) : [];
@@ -211,14 +218,14 @@ function needsVerification(olds: Partial<MembershipInputs>, news: MembershipInpu
   return olds.rolloutCompletedAt !== news.rolloutCompletedAt || !same(olds.spec, news.spec);
 }
 
-/** A rotation changes no flag, so members refuse what they have refused before. */
+/** Whether only `tls.rotate` changed. That changes no flag, so members still reject the same connections as before. */
 function isOnlyRotated(before: EtcdSpec | undefined, spec: EtcdSpec): boolean {
   const [old, now] = [before?.tls, spec.tls];
   if (!old || now?.rotate === undefined || old.rotate === now.rotate) return false;
   return same({ ...before, tls: { ...old, rotate: now.rotate } }, spec);
 }
 
-/** Looks several times: a problem that lasts less than some seconds is no drift. */
+/** Checks several times, because a problem that lasts only a few seconds is not drift. */
 async function findDrift(cluster: Cluster): Promise<string[]> {
   let reasons: string[] = [];
   for (let attempt = 0; attempt < 4; attempt++) {
@@ -234,7 +241,10 @@ async function failingIssuers(cluster: KubeCluster): Promise<string[]> {
   return (await issuerWarnings(cluster).catch(tolerate("forbidden"))) ?? [];
 }
 
-/** The output `outages` makes the program fail, so that a scheduled update alerts somebody. An update that changes the config only warns. */
+/**
+ * The `outages` output makes the program fail, so that a scheduled update alerts someone. An update that changes the
+ * config only warns.
+ */
 function reportOutages(ports: ProviderPorts, lines: string[], isUnchanged: boolean): { outages?: NearOutages } {
   if (lines.length > 0 && isUnchanged) return { outages: { at: ports.clock.machine(), lines } };
   for (const line of lines) ports.report.warn(line);

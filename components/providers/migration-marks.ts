@@ -4,8 +4,9 @@ import { labels } from "../../manifests";
 import type { KubePorts } from "../../rollout";
 
 /**
- * Pulumi does not tell why it deletes a resource. A ConfigMap names the instances whose deletion means `pulumi destroy`: a
- * replacement writes itself into it before the old instance is deleted, and an update without `migrate` deletes it.
+ * Pulumi does not tell a provider why it deletes a resource. So a ConfigMap lists the instances whose deletion means
+ * `pulumi destroy`: a replacement records itself there before the old instance is deleted, and an update without
+ * `migrate` deletes the ConfigMap.
  */
 export interface Marks {
   migration?: string;

@@ -7,17 +7,17 @@ import type { ProviderPorts } from "./ports";
 
 interface MigrationInputs extends CommonInputs {
   spec: EtcdSpec;
-  /** Found by `check`: the instance that the cluster names. */
+  /** Set by `check`: the instance recorded in the cluster (see `Marks`). */
   marked?: string;
   instance?: string;
 }
 
-/** It is in the state before the first member joins, and is deleted before Services and certificates. */
+/** This resource enters the state before the first member joins, and is deleted before the Services and certificates. */
 export const migration: Methods<MigrationInputs, ProviderPorts> = {
   id: ({ spec }) => `${spec.namespace}/${spec.name}`,
 
   async check(ports, { spec: last }, news) {
-    // Rollout refuses such a change only afterwards. The members that have joined must still be found then.
+    // Rollout refuses such a change, but only later. Keep the old spec, so that members that have joined can be found.
     const spec = last && (await wouldStray(ports, last, news.spec)) ? last : news.spec;
     return { spec, marked: (await readMarks(ports, spec))?.migration };
   },
@@ -33,7 +33,10 @@ export const migration: Methods<MigrationInputs, ProviderPorts> = {
   },
 };
 
-/** The domain matters only for the names in the certificates of the old members. */
+/**
+ * Whether the new spec would lose track of members that have joined. `clusterDomain` matters only for the names in the
+ * old members' certificates.
+ */
 async function wouldStray(ports: ProviderPorts, last: EtcdSpec, spec: EtcdSpec): Promise<boolean> {
   const isElsewhere = !same(placeOf(last), placeOf(spec));
   if (!isElsewhere && last.clusterDomain === spec.clusterDomain) return false;

@@ -6,7 +6,7 @@ import type { ProviderPorts } from "./ports";
 type Place = Pick<EtcdSpec, "name" | "namespace" | "workload">;
 
 /**
- * Refuses another name or namespace for a cluster that has formed. Rollout does so too, but in an update Pulumi has by then
+ * Refuses a new name or namespace for a cluster that has formed. Rollout does so too, but by then an update would have
  * replaced the Services and the issuer. `spec`: undefined if a preview does not know it.
  */
 export async function assertUnmoved(

@@ -1,7 +1,7 @@
 import { type Named, type Ports, runningUpdate } from "../../rollout";
 import type { Session } from "./session";
 
-/** Warns once for each preview. It comes before the checks, which may refuse a cluster that is half-way through an update. */
+/** Warns once per preview. It runs before the checks, which may refuse a cluster that is in the middle of an update. */
 export async function warnOfOtherUpdate(ports: Ports, cluster: Named, session: Session): Promise<void> {
   if (session.hasReadLease) return;
   session.hasReadLease = true;

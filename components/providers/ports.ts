@@ -19,14 +19,17 @@ import { endWithEngine } from "./engine-connection";
 import { EngineReport } from "./report";
 import type { KubeConnection, Session } from "./session";
 
-/** The checks of an update that read ahead. That of Identity opens the connections, while Pulumi starts its other providers. */
+/**
+ * The resources whose checks prefetch in an update. Identity's opens the connections while Pulumi starts other
+ * providers.
+ */
 const READING = /(Identity|TrustBundle|Rollout)::/;
 
-/** Pulumi asks for the diff right after the check. */
+/** Delays the prefetch until after the diff, which Pulumi requests right after the check. */
 const UNTIL_DIFF_MS = 30;
 
 export interface ProviderPorts extends KubePorts, Viewing {
-  /** The address of the API server. Checks and refreshes know it. */
+  /** The address of the API server. Only set in checks and refreshes. */
   server?: string;
   report: Pick<EngineReport, keyof EngineReport>;
 }
@@ -56,7 +59,8 @@ export async function portsFor(resource: Resource, session: Session): Promise<Pr
     ports.catch(() => opened.delete(key));
   }
   const { live, viewing, previewed } = await ports;
-  // Only checks know `dryRun`. Those of a preview share one picture; in an update, the cluster changes between them.
+  // `dryRun` is only set in checks. A preview's checks share one cache. In an update each check gets its own, because
+  // the cluster changes between them.
   const own = dryRun === undefined ? live : viewing(dryRun ? previewed : new Memory());
   const report = new EngineReport(resourceUrn, session.command.logOf(resourceUrn));
   const all = { ...own, report, view: () => ({ ...viewing(new Memory()), report }) };
@@ -64,11 +68,11 @@ export async function portsFor(resource: Resource, session: Session): Promise<Pr
   if (!spec || !isFirst || isUnknown(spec)) return all;
   session.hasReadAhead = true;
   const readIfAllowed = async (): Promise<void> => {
-    // Most of these requests would be refused to an account that may only read.
+    // A read-only account would be denied most of these requests.
     if (!(await isReadOnlyPreview(all, resource, spec.namespace, session))) await readAhead(new Cluster(all, spec));
   };
   const read = (): void => void early(readIfAllowed());
-  // Pulumi starts the Kubernetes provider only when it has the answers about Identity, and reading would hold them up.
+  // Prefetch later: Pulumi starts the Kubernetes provider only after Identity has responded, and reads would delay that.
   if (coming) return { ...all, checked: () => setTimeout(read, UNTIL_DIFF_MS).unref() };
   read();
   return all;

@@ -10,13 +10,14 @@ import {
 } from "../../rollout";
 
 /*
- * A preview takes the inputs of a resource that changes for its outputs, and all other outputs for unknown. Whatever uses these
- * would seem to change. So checks add the outputs that they can foresee to the inputs, as hidden fields, which no saved plan has.
+ * When a resource changes, a preview uses its inputs as its outputs and treats all other outputs as unknown, so
+ * everything that uses them would appear to change. To avoid that, checks add the outputs that they can predict to the
+ * inputs, as hidden fields, which saved plans do not contain.
  */
 
 /** What the preview of Rollout tells later resources about the certificates after the update. */
 export interface PredictedOutputs {
-  /** Of the trust bundle; absent if it is not known. */
+  /** The revision of the trust bundle; absent if it is not known. */
   revision: string | undefined;
   /** The certificates that will be new. */
   issued: LeafAlias[];
@@ -50,7 +51,10 @@ export function predict(
   return { revision, issued: issued.map(({ alias }) => alias), restarted };
 }
 
-/** The outputs of Membership that reach other resources, as far as they are known. `lifetimes`: if they are read anyway. */
+/**
+ * Predicts the Membership outputs that other resources use, where possible. Pass `lifetimes` if it is being read
+ * anyway.
+ */
 export async function previewOutputs(
   cluster: KubeCluster,
   predictedOutputs: PredictedOutputs | undefined,

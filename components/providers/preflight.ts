@@ -15,18 +15,18 @@ import type { Command } from "./session";
 
 /** What the first resource of a component checks before Pulumi may plan any of its Kubernetes objects. */
 export interface Preflight {
-  /** Whether a preview replaces the Namespace from which the argument `namespace` comes. */
+  /** Whether a preview replaces the Namespace resource that the `namespace` argument comes from. */
   replacesNamespace?: boolean;
-  /** The explicit provider. `check` finds the fields below. */
+  /** The explicit provider. `check` sets the fields below. */
   via?: ProviderRef;
   route?: Route;
-  /** Why the program must not go on. Unlike a failed check, this lets the state record the new route. */
+  /** Why the program must stop. Unlike a failed check, this lets the state record the new route. */
   stop?: string;
   /** Whether another tool has ever owned fields that updates change. */
   contested?: boolean;
-  /** Whether this update takes fields back. */
+  /** Whether this update reclaims fields from another field manager. */
   reclaims?: boolean;
-  /** Whether the workload's field managers must be rearranged before anybody writes it. That alone is no reason for an update. */
+  /** Whether the workload's field managers must be rearranged before the next write. This alone triggers no update. */
   shares?: boolean;
   /** The objects that Pulumi imports, or has imported. */
   existing?: ExistingObjects | undefined;
@@ -35,8 +35,9 @@ export interface Preflight {
 type Inputs = Partial<CommonInputs> & Preflight & { place?: WorkloadPlace };
 
 /**
- * Pulumi replaces the objects only in the update that replaces their provider, and so again in the one that reverts this. A
- * provider of another name is compared with the former one in every update.
+ * Stops a provider change that would make Pulumi replace every object. Pulumi does that only in the update that
+ * replaces the provider, and again in the update that reverts it. A provider with a new name is compared with the old
+ * one in every update.
  */
 export async function checkRoute(
   olds: Inputs,
@@ -51,7 +52,7 @@ export async function checkRoute(
   const isRenamed = olds.route !== undefined && before.provider?.urn !== route.provider?.urn;
   if (!isRenamed && passed.has(JSON.stringify(route))) return { route };
   if (!news.dryRun && !isRenamed) return { route, stop: withCode("ETCD_PROVIDER_CHANGED", STOPPED) };
-  // Later checks tell a wrong context from a cluster that is created anew.
+  // Later checks distinguish a wrong context from a cluster that is being recreated.
   if (news.dryRun && !(await existsHere())) return { route };
   throw new CodedError("ETCD_PROVIDER_CHANGED", reroutedText(route));
 }
@@ -66,7 +67,7 @@ export function reviewWorkload(
   const name = `${place.workload.kind} ${place.namespace}/${place.name}`;
   if (!workload && olds.ownerId !== undefined && same(olds.place ?? place, place) && ports.server)
     ports.report.warn(`${name} does not exist at ${ports.server}. If it should, is this the right context?`);
-  // The checks of the rollout refuse a workload without an owner.
+  // Rollout's checks refuse a workload without an owner.
   if (workload?.annotations[OWNER] === undefined) return {};
   const { copiedBy, isEdited } = otherOwners(workload.object);
   const reclaims = copiedBy.length > 0;
@@ -75,7 +76,10 @@ export function reviewWorkload(
   return { ...((reclaims || isEdited) && { contested: true, reclaims }), ...shares };
 }
 
-/** Two providers may lead to one Kubernetes cluster, which the program cannot see. */
+/**
+ * Refuses two clusters with the same name and namespace whose providers point to the same Kubernetes cluster, which the
+ * program cannot detect.
+ */
 export function claimPlace(
   { server }: ProviderPorts,
   { namespace, name }: WorkloadPlace,

@@ -6,11 +6,11 @@ import type { ProviderPorts } from "./ports";
 export type KubeCheck<I extends CommonInputs> = Methods<I, ProviderPorts>["check"];
 
 export interface KubeMethods<I extends CommonInputs> extends Methods<I, ProviderPorts> {
-  /** The check in the preview of an account that may only read. It gets `readOnlyPorts`. Default: `check`. */
+  /** Replaces `check` in a preview by a read-only account. It gets `readOnlyPorts`. Default: `check`. */
   checkReadOnly?: KubeCheck<I>;
 }
 
-/** The methods with something around each of their checks. */
+/** Wraps both `check` and `checkReadOnly` with `around`. */
 export function aroundChecks<I extends CommonInputs>(
   { check, checkReadOnly = check, ...methods }: KubeMethods<I>,
   around: (check: KubeCheck<I>) => KubeCheck<I>,
@@ -18,7 +18,7 @@ export function aroundChecks<I extends CommonInputs>(
   return { ...methods, check: around(check), checkReadOnly: around(checkReadOnly) };
 }
 
-/** Chooses the check that suits the account. */
+/** Uses `checkReadOnly` in a preview by a read-only account, and `check` otherwise. */
 export function forReaders<I extends CommonInputs>(methods: KubeMethods<I>): Methods<I, ProviderPorts> {
   const { check, checkReadOnly = check } = methods;
   return {

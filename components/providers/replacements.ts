@@ -1,7 +1,7 @@
 import { codedProblem } from "../../config";
 import { Refusal } from "../../rollout";
 
-/** The refusal to replace the Namespace from which the argument `namespace` comes. */
+/** Refuses to replace the Namespace resource that the `namespace` argument comes from. */
 export function namespaceRefusal(namespace: string, loss: string): Refusal {
   const rule = `comes from a Namespace that this update would replace, and Kubernetes would delete ${loss} with it`;
   const fix =
@@ -9,7 +9,7 @@ export function namespaceRefusal(namespace: string, loss: string): Refusal {
   return new Refusal([codedProblem(null, "namespace", namespace, rule, fix)]);
 }
 
-/** Pulumi goes by the dependencies in the state, and asks before the program can declare the component with others. */
+/** Pulumi uses the dependencies in the state, and calls `diff` before the program can declare new ones. */
 export function oldDependenciesRefusal(name: string): Refusal {
   const rule =
     "has an argument from a resource that this update deletes and creates again. The state is that of an earlier release of pulumi-etcd, so Pulumi would delete this component's objects, too";

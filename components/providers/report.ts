@@ -4,7 +4,7 @@ import { type LogLine, log } from "./engine-log";
 import { publishPlan, publishProgress, publishStart } from "./step-channel";
 import type { UpdateLog } from "./update-log";
 
-/** Reports to the user what one resource plans and does. `update`: the log that it shares with the others of its cluster. */
+/** Reports one resource's plan and progress to the user. `update`: the log shared by all resources of the cluster. */
 export class EngineReport implements ReportPort {
   constructor(
     private readonly urn: string,
@@ -23,15 +23,15 @@ export class EngineReport implements ReportPort {
     publishProgress(report, { isDone: true, line });
   }
 
-  /** Reports a plan in one message, so that no other lines appear in it. `steps`: those that the lines describe. */
+  /** Reports a plan as one message, so that no other lines interleave. `steps`: the steps that the lines describe. */
   plan(lines: string[], steps: PlanStep[] = []): void {
     if (lines.length > 0) this.log(lines.map((line) => wrap(line)).join("\n"));
     if (steps.length > 0) publishPlan(this.urn, steps);
   }
 
   /**
-   * For lines that need an action of the user. The CLI repeats warnings at the end, which is too late for advice on how to keep
-   * clients. The summary then has `afterwards` instead.
+   * For lines that the user must act on. The CLI repeats warnings at the end, when advice on keeping clients connected
+   * comes too late. For such advice, pass `afterwards`, which the summary shows instead.
    */
   warn(line: string, afterwards?: string): void {
     const ephemeral = afterwards !== undefined && this.update !== undefined;
@@ -43,7 +43,7 @@ export class EngineReport implements ReportPort {
     this.log([wrapWarning(line), ...code.map((each) => `  ${each}`)].join("\n"), { severity: "warning" });
   }
 
-  /** Shows a line only in a row, until the next line. */
+  /** Shows a line only in the status row, until the next line replaces it. */
   progress(line: string): void {
     if (this.update) this.update.progress(line);
     else this.log(line, { ephemeral: true });

@@ -37,25 +37,27 @@ import { awaitValidity } from "./validity";
 
 interface RolloutInputs extends AwaitingInputs, LastRun {
   spec: RolloutSpec;
+  /** The stack that owns the cluster, from Identity. */
   owner: string;
-  /** The owner from which to take over the cluster. */
+  /** The previous owner from which to adopt the cluster. */
   adopt?: string;
-  /** The final trust bundle, from TrustBundle, PEM. */
+  /** The trust bundle as it will be at the end of the update, without old CAs, PEM. It comes from TrustBundle. */
   settled?: string;
   /** The cluster's own CA, PEM. */
   ca?: string;
   /** Identifies the private key of that CA. */
   caKey?: string;
   /**
-   * Fingerprints of the certificates that cert-manager does not issue. A preview does not know those that are reissued.
+   * Fingerprints of the certificates that cert-manager does not issue, by alias. In a preview, those being reissued are
+   * unknown. A string means that the whole map is unknown.
    */
   leaves?: Record<string, string> | string;
-  /** During a pause: a server certificate of the former `tls.ca`. A Pulumi secret. */
+  /** During a paused CA rotation: a server certificate from the previous `tls.ca`. A Pulumi secret. */
   formerLeaf?: PemLeaf;
-  /** Found by `check`, as are the fields below: the plan of the rollout. */
+  /** The steps of this rollout. Set by `check`, as are the fields below except `workloadChange`. */
   plan?: string[];
   operation?: LastOperation["operation"];
-  /** The plans of TrustBundle and of the rollout. */
+  /** The steps of both halves of the update: TrustBundle's, then this rollout's. */
   wholePlan?: string[];
   /** The cost of the whole plan. */
   cost?: Cost;
@@ -63,9 +65,9 @@ interface RolloutInputs extends AwaitingInputs, LastRun {
   workloadUid?: string | undefined;
   /** The uid of a workload whose members never formed a cluster, and which Pulumi must replace. */
   replacedWorkload?: string | undefined;
-  /** The same in words, for previews and policies. */
+  /** Describes that replacement in words, for previews and policies. */
   replaces?: string | undefined;
-  /** An output, if the update has created or deleted the workload itself. */
+  /** An output, set if this rollout created or deleted the workload itself instead of leaving that to Pulumi. */
   workloadChange?: WorkloadChange;
 }
 
@@ -84,10 +86,10 @@ export const rollout: KubeMethods<RolloutInputs> = {
     return {};
   },
 
-  // Without prerequisites, because a missing Secret cannot be told from a hidden one.
+  // Skips the prerequisites, because a read-only account cannot tell a missing Secret from one that it may not read.
   checkReadOnly: (...call) => checkPlan(previewReadOnly, ...call),
 
-  // A saved plan allows the update only what the preview has either known or left unknown.
+  // With a saved plan, the update may only set values that the preview either predicted or marked as unknown.
   inputsWithoutPlan(olds, { adopt, spec, dryRun }) {
     const isRunning = olds.spec !== undefined || adopt !== undefined;
     const podDefaults = dryRun && !isRunning ? UNKNOWN : olds.spec?.podDefaults;
@@ -100,7 +102,8 @@ export const rollout: KubeMethods<RolloutInputs> = {
 
   diff: differs,
 
-  // For a state in which a failed update has renewed only the first resources. The spec also depends on Identity, as the owner does.
+  // Covers state from an earlier release in which a failed update rewrote only the first resources. If the owner is
+  // unknown too, the cause is Identity, on which both depend.
   veto: ({ spec }, stored) =>
     isUnknown(stored.spec) && !isUnknown(stored.owner) ? oldDependenciesRefusal(spec.name) : undefined,
 
@@ -135,7 +138,7 @@ export const rollout: KubeMethods<RolloutInputs> = {
   delete: (ports, { spec }) => forgetCluster(new Cluster(ports, spec)),
 };
 
-/** Plans the rollout, and tells the user and the later resources. Returns the inputs that follow from the plan. */
+/** Plans the rollout, and passes the plan to the user and to later resources. Returns the inputs derived from the plan. */
 async function checkPlan(
   preview: typeof previewRollout,
   ports: ProviderPorts,
@@ -143,8 +146,9 @@ async function checkPlan(
   given: RolloutInputs,
   session: Session,
 ): Promise<object> {
+  // The first half of an update is TrustBundle's. Its check has left its findings in the session.
   const { firstHalf } = session;
-  // A preview does not know the outputs of a TrustBundle that only stores new credentials.
+  // If TrustBundle only stores new credentials, a preview does not know its outputs, so reuse the last `settled`.
   const isIdle = firstHalf?.isIdle ?? session.keepsTrust;
   const isKept = isUnknown(given.settled) && isIdle && same(olds.spec?.tls, given.spec.tls);
   const news = { ...given, spec: declaredSpec(given.spec), ...(isKept && { settled: olds.settled }) };
@@ -160,7 +164,7 @@ async function checkPlan(
   );
   const summary = summarizePlan(joinHalves(firstHalf, found), last, news.spec);
   session.whole = { ...summary, tokens, startsOver: startsOver !== undefined };
-  // In an update, TrustBundle has warned of its own steps before it did them.
+  // In an update, TrustBundle has already warned about its own steps.
   const own = { steps: found.steps, lockouts: summary.lockouts?.slice(firstHalf?.lockouts?.length) };
   printWarnings(ports.report, news.dryRun ? summary : { ...summary, ...own }, news.dryRun);
   await warnOfKnownBugs(cluster, { previous: last, steps: summary.steps });
@@ -169,10 +173,11 @@ async function checkPlan(
   else session.command.logOf(news.resourceUrn)?.predict(found.steps, summary.lockouts);
   session.previewsRestarts = news.dryRun && summary.cost.restarts > 0;
   const getsNewTemplate = summary.steps.some(({ kind }) => kind === "template" || kind === "start-over");
+  // `holdsServer`: a CA rotation is paused, so the members keep serving their old server certificate.
   const pausedFrom = holdsServer && (formerTlsOf(olds) ?? news.spec.tls);
   const spec = { ...news.spec, pausedFrom, podDefaults: (await defaults)[getsNewTemplate ? "next" : "now"] };
   const workloadUid = (await cluster.workload())?.uid;
-  // An interrupted update may have deleted the workload, and not created the next one.
+  // An interrupted update may have deleted the workload without creating its replacement.
   const deleted = olds.replacedWorkload ?? (startsOver && session.recordedWorkload);
   const replacedWorkload = startsOver?.replaced ?? (workloadUid === undefined ? deleted : undefined);
   const inputs = {
@@ -185,6 +190,7 @@ async function checkPlan(
     replacedWorkload,
     replaces: replacedWorkload ? "the workload of a cluster that has never formed" : undefined,
   };
+  // The rest is for previews only: let later resources predict their outputs.
   if (!news.dryRun) return inputs;
   session.predictedOutputs = predict(olds, news, summary.steps, trustRevision);
   session.onlyReconnects = isReconnected(olds, news) && !differs(olds, { ...news, ...inputs });
@@ -200,7 +206,7 @@ async function previousOf(
   return withLiveMigration(cluster, last);
 }
 
-/** A preview does not know the results of TrustBundle, nor a CA that the update creates. */
+/** Builds the engine's request. In a preview, TrustBundle's results and a newly created CA may be unknown. */
 function requestOf(olds: Partial<RolloutInputs>, news: RolloutInputs): RolloutRequest {
   const { spec, settled, ca, caKey, leaves } = news;
   return {
@@ -226,5 +232,6 @@ function differs(olds: Partial<RolloutInputs>, news: RolloutInputs): boolean {
   if (!same(olds.spec, news.spec) || olds.settled !== news.settled || !same(olds.leaves, news.leaves)) return true;
   // Pulumi would try to import a workload that is gone.
   if (olds.workloadChange?.created !== undefined && news.workloadUid === undefined) return true;
+  // A `sketch` means that the preview assumed some values of the spec, and these may turn out to differ.
   return (news.plan ?? []).length > 0 || news.sketch !== undefined;
 }

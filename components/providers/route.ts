@@ -7,7 +7,7 @@ export interface ProviderRef {
   id?: string | undefined;
 }
 
-/** What decides whether Pulumi takes a provider for that of another Kubernetes cluster. It has no credentials. */
+/** What Pulumi compares to decide whether a provider points to a different Kubernetes cluster. Holds no credentials. */
 export interface Route {
   provider?: ProviderRef | undefined;
   /** Fingerprints of the provider's settings, and of the cluster's entry in its kubeconfig. Absent without a kubeconfig. */
@@ -24,15 +24,16 @@ export function routeOf(access: ClusterAccess & { clusterIdentifier?: string }, 
     const entry = Object.entries(activeCluster(access)).sort();
     return { provider, identifier, settings, cluster: fingerprint(JSON.stringify(entry)) };
   } catch (error) {
-    // The file of an earlier update may be on another machine.
+    // The kubeconfig file of a previous update may be on another machine.
     if (error instanceof KubeError) return { provider, identifier };
     throw error;
   }
 }
 
 /**
- * Whether Pulumi may replace every Kubernetes object: it would "create" the existing one, and delete it as the old one at the
- * end of the next update that succeeds. Without a provider's ID to go by, this follows `DiffConfig` of `@pulumi/kubernetes`.
+ * Whether Pulumi may replace every Kubernetes object. It would "create" each existing object, and then delete it as the
+ * old one at the end of the next successful update. Without a provider ID to compare, this mirrors `DiffConfig` in
+ * `@pulumi/kubernetes`.
  */
 export function replacesObjects(before: Route, now: Route): boolean {
   if (before.provider && before.provider.urn === now.provider?.urn) return before.provider.id !== now.provider.id;

@@ -5,7 +5,7 @@ import type { Connection } from "./connection";
 import type { PredictedOutputs } from "./predicted-outputs";
 import { componentOf, UpdateLog } from "./update-log";
 
-/** The inputs that tell one cluster of a program from the others. */
+/** The inputs that distinguish the clusters of a program. */
 export interface Placed {
   connection?: Connection | undefined;
   spec?: Named;
@@ -13,37 +13,37 @@ export interface Placed {
   namespace?: string;
 }
 
-/** What the resources of one cluster tell each other during one Pulumi command. */
+/** State that the resources of one cluster share during one Pulumi command. */
 export interface Session {
   readonly command: Command;
   /** Whether a preview has begun to fill the cache with the cluster's objects. */
   hasReadAhead?: boolean;
-  /** Whether it has looked for another update. */
+  /** Whether a preview has checked for another running update. */
   hasReadLease?: boolean;
-  /** What the check of TrustBundle has found. `previous`: the last config that it knows. */
+  /** The findings of TrustBundle's check. `previous`: the spec of its last update. */
   firstHalf?: Findings & {
     previous?: EtcdSpec | undefined;
     isIdle?: boolean;
     staleTokens?: string[];
     startsOver?: true;
   };
-  /** Instead, if the account may only read: whether TrustBundle has nothing to do. */
+  /** Replaces `firstHalf` for a read-only account: whether TrustBundle has nothing to do. */
   keepsTrust?: boolean;
-  /** What its update has done. */
+  /** What TrustBundle did in this update. */
   firstRecord?: UpdateRecord | undefined;
-  /** What the check of Rollout has found, for both halves. */
+  /** The findings of Rollout's check, for both halves of the update. */
   whole?: Findings & { tokens: TokenWork | undefined; startsOver?: boolean };
   /** The uid of the workload in Pulumi's state. */
   recordedWorkload?: string | undefined;
-  /** Whether that state is known to lack it. */
+  /** Whether the state is known to lack the workload. */
   isUnrecorded?: boolean;
-  /** The objects in that state; absent if it cannot be read. */
+  /** The Kubernetes objects in the state; absent if the state cannot be read. */
   recorded?: RecordedObjects | undefined;
-  /** Whether the claim for snapshots, which never had a volume, gets another StorageClass. */
+  /** Whether the backup PVC, which was never bound, is recreated with a new StorageClass. */
   remakesBackupClaim?: boolean;
-  /** The config, if a restore or migration that has failed must first be removed from another place. */
+  /** The new spec, if a failed restore or migration must first be removed from the cluster's old location. */
   seededSpec?: EtcdSpec | undefined;
-  /** Only in a preview: the ID of the learner that goes with it. */
+  /** Only in a preview: the ID of the learner that is removed along with that failed attempt. */
   formerLearner?: string | undefined;
   /** Whether the preview has restarts. Only then does it show the duration of the last operation. */
   previewsRestarts?: boolean;
@@ -55,7 +55,7 @@ export interface Session {
 
 /** The connections to one Kubernetes cluster. */
 export interface KubeConnection {
-  /** Every read asks the cluster. */
+  /** Ports without a read cache. */
   live: Omit<KubePorts, "report">;
   viewing(memory: Memory): Omit<KubePorts, "report"> & { server: string };
   /** The cache of a preview. */
@@ -64,20 +64,20 @@ export interface KubeConnection {
 
 /** One Pulumi command: a session for each cluster, and what the clusters of a program share. */
 export class Command {
-  /** By their settings. */
+  /** Open connections, keyed by their settings. */
   readonly kubernetes = new Map<string, Promise<KubeConnection>>();
   readonly hosts = new Map<string, { ports: Omit<HostsPorts, "report">; memory: Memory | undefined }>();
   /** Only in a preview: whether the account may only read, by connection and namespace. */
   readonly readers = new Map<string, Promise<boolean>>();
-  /** Routes for which an earlier update has stopped at another component. Those that depend on it need not stop again. */
+  /** Routes for which a previous update already stopped at another component. Its dependents need not stop again. */
   readonly passedRoutes = new Set<string>();
   readonly declared: { urn: unknown; place: string; server: string; kubeSystem: string | undefined }[] = [];
-  /** The connections that the program has now. Those of two namespaces may have different rights. */
+  /** The program's current connections. Connections for different namespaces may have different permissions. */
   private readonly connections = new Map<string, Connection>();
   private readonly sessions = new Map<string, Session>();
   private readonly logs = new Map<string, UpdateLog>();
 
-  /** Undefined for a resource that does no steps of an update. */
+  /** Undefined for a resource that runs no update steps. */
   logOf(resourceUrn: string): UpdateLog | undefined {
     const component = componentOf(resourceUrn);
     if (component === undefined) return undefined;
@@ -95,7 +95,7 @@ export class Command {
     for (const key of keysOf(news)) this.connections.set(key, news.connection!);
   }
 
-  /** A resource that this update removes gets no update first. It uses the connection of its neighbours. */
+  /** A resource that is being removed is not updated first, so it borrows the current connection of a related resource. */
   withPresentConnection<I extends Placed>(outputs: I): I {
     const [connection] = keysOf(outputs).flatMap((key) => this.connections.get(key) ?? []);
     return connection ? { ...outputs, connection } : outputs;

@@ -1,15 +1,15 @@
 import { channel } from "node:diagnostics_channel";
 import { type PlanStep, rollingRestartsIn, type StepReport } from "../../rollout";
 
-/** Pulumi gets only sentences. This has the steps that they were made of, as JSON, for a listener in the same process. */
+/** Pulumi gets only text. This channel carries the underlying steps as JSON, for a listener in the same process. */
 const STEPS = channel("pulumi-etcd:steps");
 
-/** Lets a listener tell an empty plan from a package that it cannot hear. */
+/** Lets a listener distinguish an empty plan from a package that publishes nothing to it. */
 export function publishStart(): void {
   publish({ isWatching: true });
 }
 
-/** The steps of a rolling restart share one object, which JSON cannot express. So they get its number. */
+/** The steps of a rolling restart share one object, which JSON cannot express, so each step gets the restart's number. */
 export function publishPlan(urn: string, steps: PlanStep[]): void {
   const restarts: PlanStep[][] = rollingRestartsIn(steps);
   const countOf = (step: PlanStep): number | undefined =>

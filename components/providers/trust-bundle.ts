@@ -28,7 +28,7 @@ interface TrustInputs extends AwaitingInputs {
   ca?: string;
   /** Identifies its key. */
   caKey?: string;
-  /** Found by `check`, as are the fields below: the plan for the trust bundle. */
+  /** Set by `check`, as are the fields below: the plan for the trust bundle. */
   plan?: string[];
   /** Revision of the final trust bundle, if a preview can know it. */
   expected?: string;
@@ -36,7 +36,7 @@ interface TrustInputs extends AwaitingInputs {
   present?: boolean;
   /** Whether some members do not trust all CAs of the bundle yet. */
   unfinished?: boolean;
-  /** Whether `settled` was found while an issuer could not be asked. */
+  /** Whether `settled` was computed while an issuer could not be queried, so that it keeps every CA. */
   isProvisional?: boolean | undefined;
   /** Identifies this instance of the resource. Absent in the state of earlier releases. */
   instance?: string;
@@ -45,12 +45,12 @@ interface TrustInputs extends AwaitingInputs {
   settled?: string;
 }
 
-/** Adds new CAs to the trust bundle of all members, before a certificate of such a CA is issued. */
+/** Adds new CAs to the trust bundle of all members before these CAs issue any certificate. */
 export const trustBundle: KubeMethods<TrustInputs> = {
   id: ({ spec }) => `${spec.namespace}/${trustBundleName(spec)}`,
 
   async check(ports, olds, news, session) {
-    // The row of Rollout reports what is missing.
+    // Rollout reports the missing prerequisites.
     if ((await pendingPrerequisites(ports, news)).length > 0) return { present: false };
     if (!news.dryRun) await awaitOwnIssuer(new Cluster(ports, news.spec));
     await awaitValidity(ports, { news: [news.ca], olds: [olds.ca], key: "tls.ca.generation", dryRun: news.dryRun });
@@ -65,7 +65,7 @@ export const trustBundle: KubeMethods<TrustInputs> = {
     const idle = { ...idleFindings(part), isIdle: true };
     const { lockouts } = isDue ? part : idle;
     session.firstHalf = isDue ? { ...part, previous: olds.spec } : idle;
-    // An update does these steps before it checks Rollout, whose warning would come too late.
+    // An update runs these steps before it checks Rollout, whose warning would come too late.
     if (!news.dryRun) printWarnings(ports.report, { steps: isDue ? part.steps : [], lockouts }, false);
     session.command.logOf(news.resourceUrn)?.predict(part.steps);
     return {
@@ -76,7 +76,7 @@ export const trustBundle: KubeMethods<TrustInputs> = {
   },
 
   async checkReadOnly(ports, olds, news, session) {
-    // Rollout plans both halves then.
+    // For a read-only account, Rollout plans both halves.
     const present = (await readBundle({ ports, spec: news.spec })) !== undefined;
     const unfinished = !same(olds.spec?.tls?.secrets, news.spec.tls?.secrets);
     const found = { plan: [], present, unfinished, isProvisional: olds.isProvisional };
@@ -105,7 +105,7 @@ export const trustBundle: KubeMethods<TrustInputs> = {
     return caBundle === undefined ? undefined : { ...outputs, caBundle, revision: trustRevision(caBundle) };
   },
 
-  // Rollout has narrowed the bundle to `settled` since.
+  // A bundle equal to `settled` is not drift: Rollout drops the old CAs after this resource has run.
   drifted: (outputs, { caBundle }) => caBundle !== outputs.caBundle && caBundle !== outputs.settled,
 
   delete: (ports, { spec, instance }) => releaseTrustBundle(ports, spec, instance),

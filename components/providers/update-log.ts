@@ -2,29 +2,29 @@ import { wrap } from "../../config";
 import { doneLines, doneText, type Findings, type PlanStep, Status, type StepReport, sequenceOf } from "../../rollout";
 import { log } from "./engine-log";
 
-/** The resources that do steps. They have the name of their component. */
+/** Matches the URNs of the resources that run steps. They have the same name as their component. */
 const WORKER =
   /^(.*etcd:index:Etcd(?:Cluster|Hosts))\$.*?etcd:(?:TrustBundle|(?:Host)?Rollout|Membership|Authentication)(::.*)$/s;
 
-/** The URN of the component for which a resource does steps; undefined for other resources. */
+/** The URN of the component for which a resource runs steps; undefined for other resources. */
 export function componentOf(resourceUrn: string): string | undefined {
   return WORKER.exec(resourceUrn)?.slice(1).join("");
 }
 
 /**
- * The status and the summary of one cluster's update. Both go to the component: Pulumi keeps messages in order only within a
- * resource, and the rows of changing resources begin with their diff. The summary grows line by line, so an interrupted update
- * has one, too. The methods for steps return the line that they have shown.
+ * The status line and the summary of one cluster's update. Both are logged to the component, because Pulumi keeps
+ * messages in order only within one resource, and the row of a changing resource starts with its diff. The summary is
+ * written line by line, so an interrupted update has one too. The step methods return the line that they displayed.
  */
 export class UpdateLog {
-  /** Who loses access. */
+  /** Notes about clients that lose access, for the end of the summary. */
   readonly clients = new Set<string>();
   /** The steps that the last check has found. */
   private planned: PlanStep[] = [];
-  /** Who loses access when the members change their scheme, until the summary has said so. */
+  /** Which clients lose access when the members switch scheme. Cleared once the summary has announced it. */
   private cutOff: string | undefined;
   private status = new Status();
-  /** The finished steps that will share a line, and their time in milliseconds. */
+  /** Finished steps that will be merged into one line, and their total time in milliseconds. */
   private open = { reports: [] as StepReport[], ms: 0 };
   private startedAt: number | undefined;
   private steppedAt = 0;
@@ -77,7 +77,7 @@ export class UpdateLog {
     return this.show(status);
   }
 
-  /** For work that is no step of a plan. */
+  /** Logs finished work that is not a planned step. */
   done(line: string): void {
     this.close();
     this.list(line, this.lap());
@@ -103,7 +103,7 @@ export class UpdateLog {
     if (this.startedAt !== undefined && this.lines > 0) this.end("The update failed after");
   }
 
-  /** Before the last rolling restart, because a provider is not told of Ctrl-C, and the summary then gets no end. */
+  /** Warns before the last rolling restart. A provider is not notified of Ctrl-C, so the summary may never get its end. */
   private announceCutOff(step: PlanStep): void {
     if (!this.cutOff || step.during !== "rolling-restart") return;
     if (step.rolling.reason || step.rolling.number < step.rolling.of) return;

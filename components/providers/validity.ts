@@ -5,8 +5,8 @@ import { isUnknown } from "./base";
 import type { EngineReport } from "./report";
 
 /*
- * @pulumi/tls makes a certificate valid from the present time of this machine. If that clock is ahead, members refuse the
- * certificate until theirs has caught up.
+ * @pulumi/tls makes a certificate valid from this machine's current time. If that clock is ahead, members reject the
+ * certificate until their own clocks catch up.
  */
 
 interface Waiting {
@@ -17,9 +17,9 @@ interface Waiting {
 interface Issued {
   /** PEM. A preview does not know the certificates that the update issues. */
   news: (string | undefined)[];
-  /** Those of the last update. */
+  /** The certificates of the last update. */
   olds: (string | undefined)[];
-  /** The key that issues them again. Absent if they are not from `tls.ca`: the engine then judges them. */
+  /** The config key that reissues them. Absent unless they come from `tls.ca`; the engine checks other certificates. */
   key?: "tls.rotate" | "tls.ca.generation" | undefined;
   dryRun: boolean | undefined;
 }
@@ -36,11 +36,11 @@ export async function awaitValidity({ clock, report }: Waiting, { news, olds, ke
   if (dryRun || waitMs <= 0 || waitMs > LONGEST_CLOCK_WAIT_MS) return;
   const seconds = Math.ceil(waitMs / 1000);
   report.progress(`waiting ${seconds} s until new certificates are valid: the clock of this machine may be ahead`);
-  // The cluster tells its time in whole seconds.
+  // The cluster reports its time in whole seconds.
   await clock.sleep(waitMs + 1000);
 }
 
-/** Other checks report what is no certificate. */
+/** Returns 0 for an invalid certificate, which other checks report. */
 function startOf(pem: string): number {
   try {
     return Date.parse(new X509Certificate(pem).validFrom);

@@ -7,9 +7,10 @@ import { stateIfReadable } from "./own-state";
 type Fields = Record<string, unknown>;
 
 /**
- * The fields that Kubernetes changed when Pulumi last wrote the object, such as an image that a policy rewrites to a mirror.
- * Pulumi takes them for a change in every preview. None if the program wants anything else than it did then, apart from the
- * fields in `ignored`. An edit by hand is never among them: only a refresh brings it into the state, and also into the inputs.
+ * The fields that admission changed when Pulumi last wrote the object, such as an image that a policy rewrites to a
+ * mirror. Pulumi would show them as a change in every preview. Empty if the desired object has changed since then,
+ * apart from the `ignored` fields. Manual edits are never included: only a refresh brings them into the state, and it
+ * updates the inputs as well.
  */
 export async function changedByAdmission(urn: string, object: KubeObject, ignored: string[]): Promise<string[]> {
   const live = (await stateIfReadable())?.[urn]?.outputs;
@@ -28,7 +29,7 @@ function without(object: Fields, paths: string[]): Fields {
   return { ...object, spec: Object.fromEntries(kept) };
 }
 
-/** As Pulumi compares them: fields and last items that only the live object has do not count. */
+/** Compares as Pulumi does: ignores fields and trailing list items that only the live object has. */
 function differences(written: unknown, live: unknown, path: string): string[] {
   if (!isNested(written) || !isNested(live)) return written === live ? [] : [path];
   if (Array.isArray(written)) {

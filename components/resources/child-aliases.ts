@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 
 /**
- * Passes the `aliases` of a component on to its children. Pulumi does that itself only while the state lacks the new name, and
- * a refused update without a preview leaves an empty component under that name.
+ * Passes a component's `aliases` on to its children. Pulumi does this itself only while the state lacks the new name,
+ * but a refused update without a preview leaves an empty component under that name.
  */
 export function withChildAliases(
   type: string,

@@ -8,9 +8,7 @@ import { warnIfKubeconfigIsLogged } from "./logged-secrets";
 
 const NAMESPACE = "kubernetes:core/v1:Namespace";
 
-/**
- * Arguments of a provider of `@pulumi/kubernetes`. The provider has them as properties that its class does not declare.
- */
+/** Arguments of a `@pulumi/kubernetes` provider. They exist as properties, although its class does not declare them. */
 const PROPERTIES = [
   "kubeconfig",
   "context",
@@ -67,12 +65,12 @@ export function providerOf(component: pulumi.Resource): pulumi.ProviderResource 
 export async function providerRef(component: pulumi.Resource): Promise<ProviderRef | undefined> {
   const provider = providerOf(component);
   if (!provider) return undefined;
-  // Stack and project may be renamed.
+  // Drop the stack and project from the URN, because they may be renamed.
   const urn = (await ifPresent(provider.urn))!.split("::").slice(2).join("::");
   return { urn, id: await ifPresent(provider.id) };
 }
 
-/** `Namespace.get` passes no inputs. A refresh then fills some in, and reports that as drift. */
+/** Replaces `Namespace.get`, which passes no inputs. A refresh would fill some in, and report that as drift. */
 class KubeSystem extends pulumi.CustomResource {
   declare readonly metadata: pulumi.Output<{ uid: string }>;
 

@@ -43,7 +43,7 @@ export class EtcdDynamicResource extends pulumi.CustomResource {
 export class FirstResource extends EtcdDynamicResource {
   private cleared: Promise<ExistingObjects> | undefined;
 
-  /** The objects to import. It fails the program if Pulumi must not plan the component's objects. */
+  /** The objects to import. Fails the program if Pulumi must not plan the component's objects. */
   get existing(): Promise<ExistingObjects> {
     this.cleared ??= this.clear();
     return this.cleared;
@@ -54,7 +54,8 @@ export class FirstResource extends EtcdDynamicResource {
     pending.add(found);
     const stop = await found.finally(() => pending.delete(found));
     if (!stop) return (await ifPresent(this.output<ExistingObjects>("existing"))) ?? {};
-    // Otherwise each component would stop an update of its own. One that depends on this one never gets that far.
+    // Let the other components record their findings first, or each would stop a separate update. The timeout is for
+    // components that depend on this one, which never get that far.
     await Promise.race([Promise.allSettled(pending), sleep(RECORDING_MS)]);
     throw runError(await this.explain(stop));
   }
@@ -64,7 +65,7 @@ export class FirstResource extends EtcdDynamicResource {
   }
 }
 
-/** The gatekeepers whose findings are not in the state yet. */
+/** The pending `stop` outputs of first resources whose findings are not in the state yet. */
 const pending = new Set<Promise<unknown>>();
 const RECORDING_MS = 5000;
 

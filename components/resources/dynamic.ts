@@ -48,7 +48,7 @@ export interface IdentityArgs {
 /** The owner of a cluster: an ID in the stack's state. */
 export class Identity extends FirstResource {
   constructor(name: string, args: IdentityArgs, opts: DynamicOptions) {
-    // The provider replaces it. Where none runs, as with Pulumi's mocks, the output would be unknown.
+    // The provider overrides this. Without a provider, as with Pulumi's mocks, the output would otherwise be unknown.
     const liveness = args.place && "read";
     const found = {
       ownerId: undefined,
@@ -101,7 +101,7 @@ export class Identity extends FirstResource {
     return ifPresent(this.output<boolean>("enablesFirst"));
   }
 
-  /** The text for the workload's annotation. */
+  /** The value of the workload's owner annotation. */
   get owner(): pulumi.Output<string> {
     return pulumi
       .all([this.output<string>("stack"), this.output<string>("ownerId")])
@@ -119,7 +119,7 @@ export interface TrustBundleArgs {
   caKey?: pulumi.Input<string> | undefined;
 }
 
-/** The CA certificates that members accept. It adds a new CA before a certificate of that CA is issued. */
+/** The CA certificates that members accept. It adds a new CA before that CA issues any certificate. */
 export class TrustBundle extends EtcdDynamicResource {
   constructor(name: string, args: TrustBundleArgs, opts: DynamicOptions) {
     super("trustBundle", "TrustBundle", name, { ...args, ...aboutProgram(args), settled: undefined }, opts);
@@ -130,7 +130,7 @@ export class TrustBundle extends EtcdDynamicResource {
     return this.output("spec");
   }
 
-  /** The final trust bundle, without CAs that no certificate needs any more, PEM. */
+  /** The trust bundle as it will be at the end of the update, without CAs that no certificate needs, PEM. */
   get settled(): pulumi.Output<string> {
     return this.output("settled");
   }
@@ -175,7 +175,7 @@ export interface RolloutArgs {
   caKey?: pulumi.Input<string> | undefined;
   /** Fingerprints of the certificates that cert-manager does not issue, by alias. */
   leaves?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
-  /** A Pulumi secret. */
+  /** During a paused CA rotation: a server certificate from the previous `tls.ca`. A Pulumi secret. */
   formerLeaf?: pulumi.Input<PemLeaf | undefined>;
 }
 
@@ -193,7 +193,7 @@ export class Rollout extends RolloutResource {
     return this.output("spec");
   }
 
-  /** A preview does not know it. */
+  /** Set if Rollout created or deleted the workload itself. Undefined in a preview of that change. */
   get workloadChange(): Promise<WorkloadChange | undefined> {
     return ifPresent(this.output<WorkloadChange>("workloadChange"));
   }
@@ -208,7 +208,7 @@ export class Rollout extends RolloutResource {
   }
 }
 
-/** If the stack is destroyed, it takes the members out of the etcd that they have joined. */
+/** When the stack is destroyed, this resource removes the members from the etcd cluster that they joined. */
 export class Migration extends EtcdDynamicResource {
   constructor(name: string, args: { spec: pulumi.Input<EtcdSpec> }, opts: DynamicOptions) {
     super("migration", "Migration", name, { ...args }, opts);
@@ -233,7 +233,7 @@ const VERIFIED = {
   comingHorizon: undefined,
 };
 
-/** The members of the verified cluster. */
+/** Verifies the cluster after a rollout, and provides the component's outputs. */
 export class Membership extends EtcdDynamicResource {
   declare readonly endpoints: pulumi.Output<string[]>;
   declare readonly members: pulumi.Output<Member[]>;
@@ -251,7 +251,7 @@ export class Membership extends EtcdDynamicResource {
     return this.output("caBundle");
   }
 
-  /** `trustHoldsUntil`, which a preview may know in this way although the resource changes. */
+  /** `trustHoldsUntil`, or its predicted value in a preview in which this resource changes. */
   get horizon(): pulumi.Output<string | undefined> {
     const found = knownOf(this.trustHoldsUntil).then(({ known }) =>
       known ? this.trustHoldsUntil : this.output<string>("comingHorizon"),
@@ -264,7 +264,7 @@ export class Membership extends EtcdDynamicResource {
   }
 }
 
-/** etcd's users and roles, and whether authentication is on. Pulumi changes nothing in etcd if it deletes this resource. */
+/** etcd's users and roles, and whether authentication is on. Deleting this resource changes nothing in etcd. */
 export class Authentication extends EtcdDynamicResource {
   constructor(name: string, args: Pick<RolloutArgs, "spec" | "sketch" | "awaits">, opts: DynamicOptions) {
     super("authentication", "Authentication", name, { ...args }, opts);
@@ -318,7 +318,7 @@ export interface LeafSecretArgs extends CertificateSecretArgs {
   ca: pulumi.Input<string>;
 }
 
-/** A Secret with a leaf certificate of the cluster's own CA. It is updated in place. */
+/** A Secret with a certificate from the cluster's own CA. It is updated in place. */
 export class LeafSecret extends EtcdDynamicResource {
   constructor(name: string, args: LeafSecretArgs, opts: DynamicOptions) {
     super("leafSecret", "LeafSecret", name, { ...args }, opts);

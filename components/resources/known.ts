@@ -1,6 +1,9 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-/** In a preview, an output that the state lacks looks like an unknown one, and `apply` would never see it. */
+/**
+ * Reads an Output even if it is unknown. In a preview, an output that the state lacks looks unknown, and `apply` would
+ * never run.
+ */
 export async function knownOf<T>(output: pulumi.Output<T> | undefined): Promise<{ known: boolean; value?: T }> {
   if (!output) return { known: true };
   const known = await (output as unknown as { isKnown: Promise<boolean> }).isKnown;

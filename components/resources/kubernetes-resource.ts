@@ -14,7 +14,7 @@ import { withRemovals } from "./removed-fields";
 
 export type { ExistingObjects };
 
-/** Pulumi must know when a resource is declared whether to import it, so an object is declared only once that is known. */
+/** A promise, because Pulumi must know at declaration whether to import an object, and that is only found out later. */
 export type ComingObject = Promise<pulumi.CustomResource>;
 
 /** What a resource may depend on. */
@@ -48,7 +48,7 @@ export function declareObject(
   return kubernetesResource(name, cluster.object(render, guarded), { ...opts, aliases }, outline);
 }
 
-/** A Kubernetes object as the Pulumi resource of its kind. `outline`: the same object, with a name that is no Output. */
+/** Declares a Kubernetes object as a Pulumi resource of its kind. `outline`: the same object with a plain name. */
 export function kubernetesResource(
   name: string,
   object: KubeObject,
@@ -76,7 +76,7 @@ function withFieldManager(object: KubeObject, found: ExistingObject | undefined)
   type Annotations = Record<string, string> | undefined;
   type Metadata = { annotations?: Annotations | pulumi.Output<Annotations> };
   const extended = (own: Annotations): Annotations => ({ [PATCH_FIELD_MANAGER]: manager, ...own });
-  // Not `pulumi.output`, with which one unknown annotation would hide all.
+  // Avoid `pulumi.output`, with which one unknown annotation would make them all unknown.
   const add = ({ annotations, ...metadata }: Metadata): Metadata => ({
     ...metadata,
     annotations: pulumi.Output.isInstance<Annotations>(annotations)

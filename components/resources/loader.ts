@@ -14,12 +14,12 @@ export type ProviderName =
   | "hosts";
 
 /**
- * The provider code in Pulumi's state. It only loads the package's provider at run time, so an upgrade of the package
- * does not change the state. It is the module that Pulumi would make by serializing a provider, which takes a tenth of a
- * second for each resource.
+ * The provider code stored in Pulumi's state. It only loads the package's provider at run time, so upgrading the
+ * package does not change the state. It has the form of a serialized provider, but saves the tenth of a second per
+ * resource that serializing takes.
  *
- * The provider process runs in the project's folder. From there it finds the package as the project itself, in node_modules,
- * or where pnpm keeps the dependencies of other packages, if the program uses the component through one of these.
+ * The provider process runs in the project's directory. From there it finds the package as the project itself, in
+ * node_modules, or, if the program uses it through another package, where pnpm keeps indirect dependencies.
  */
 export function loader(name: ProviderName): string {
   return `exports.handler = () => {

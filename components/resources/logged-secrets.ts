@@ -14,7 +14,7 @@ const SECRET = /^kubernetes:core\/v1:Secret(Patch)?$/;
 /** With the Automation API, several runs share one process. */
 const warned = new WeakSet<object>();
 
-/** Warns once in a run if the SDK logs these secrets. */
+/** Warns once per run if the SDK logs these secrets. */
 export function warnIfLogged(secrets: Secrets): void {
   const run = pulumi.runtime.getStackResource() ?? process;
   if (warned.has(run)) return;
@@ -30,8 +30,9 @@ export function warnIfKubeconfigIsLogged(kubeconfig: unknown): void {
 }
 
 /**
- * Pulumi returns only the whole state, so reading it also logs the secrets of other resources, of default providers, and of
- * resources that the program no longer declares. Passwords are in Secrets, which the first update does not find in the state.
+ * Pulumi can only return the whole state, so reading it also logs the secrets of other resources, of default providers,
+ * and of resources that the program no longer declares. Passwords are in Secrets, which are not in the state yet during
+ * the first update, so declared Secrets count too.
  */
 export function warnIfStateIsLogged(resources: Recorded[]): void {
   if (loggingSdks().length === 0) return;
@@ -47,7 +48,7 @@ function secretsOf({ type, outputs = {} }: Recorded): Secrets | undefined {
   return hasCredentials(kubeconfig) ? "a kubeconfig with credentials" : undefined;
 }
 
-/** Fields of a user or of its `auth-provider`, and variables of its plugin. */
+/** Matches credentials in a kubeconfig user or its `auth-provider`, and in the environment of its exec plugin. */
 const CREDENTIAL = /(client-key-data|token|password|secret)["']?\s*:|name["']?\s*:\s*["']?\w*(token|password|secret)/i;
 
 function hasCredentials(kubeconfig: unknown): boolean {

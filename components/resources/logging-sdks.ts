@@ -16,7 +16,7 @@ const IN_SDK = /^.*[\\/]@pulumi[\\/]pulumi(?=[\\/])/;
  * and a secret can be passed to a resource of any package, so every loaded copy counts.
  */
 export function loggingSdks(files: string[] = Object.keys(require.cache ?? {})): SdkCopy[] {
-  // A link may lead to a folder of another name.
+  // A symlink may point to a directory with a different name.
   const own = dirname(require.resolve("@pulumi/pulumi"));
   const folders = new Set([own, ...files.flatMap((file) => IN_SDK.exec(file)?.[0] ?? [])]);
   return [...folders].flatMap((folder) => copyIn(folder) ?? []).filter(({ version }) => logsSecrets(version));

@@ -8,8 +8,9 @@ import { stateIfReadable } from "./own-state";
 const NAMESPACE = "kubernetes:core/v1:Namespace";
 
 /**
- * The input `replacesNamespace` of a component's first resource; undefined unless the argument `namespace` comes from a Namespace.
- * Kubernetes deletes our objects with that one, so this input alone keeps its dependency: Pulumi then asks our provider first.
+ * The `replacesNamespace` input of a component's first resource; undefined unless the `namespace` argument comes from a
+ * Namespace resource. Deleting that Namespace deletes our objects too, so this one input keeps its dependency, which
+ * makes Pulumi call our provider first.
  */
 export function replacesNamespace(namespace: unknown): pulumi.Output<boolean | undefined> | undefined {
   if (!isDeferred(namespace)) return undefined;
@@ -20,14 +21,14 @@ export function replacesNamespace(namespace: unknown): pulumi.Output<boolean | u
     );
 }
 
-/** By URN, because the resources of a component in another language have no class. */
+/** Matches by URN, because the resources of a component in another language have no class. */
 async function namespacesOf(value: unknown): Promise<pulumi.CustomResource[]> {
   const origins = await originsOf(value);
   const urns = await Promise.all(origins.map(({ urn }) => ifPresent(urn)));
   return origins.filter((_, index) => urns[index]?.includes(`${NAMESPACE}::`)) as pulumi.CustomResource[];
 }
 
-/** Whether a preview creates a Namespace that the state has already. The update would end by deleting that as the old one. */
+/** Whether a preview creates a Namespace that is already in the state. The update would then delete it as the old one. */
 async function isCreatedAgain(namespace: unknown, origins: pulumi.CustomResource[]): Promise<boolean> {
   const name = await ifPresent(pulumi.output(namespace));
   const ids = await Promise.all(origins.map(({ id }) => knownOf(id)));

@@ -6,7 +6,7 @@ export function noteComingChild(parent: pulumi.Resource, child: Promise<unknown>
   coming.set(parent, [...(coming.get(parent) ?? []), child]);
 }
 
-/** A component with Kubernetes objects. They are declared after its constructor, and `dependsOn` must include them all the same. */
+/** A component whose Kubernetes objects are declared after its constructor returns. `dependsOn` still includes them. */
 export class ObjectParent extends pulumi.ComponentResource {
   protected override async initialize(): Promise<void> {
     // Pulumi calls this before the constructor of the subclass has run.

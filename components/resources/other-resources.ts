@@ -8,11 +8,11 @@ interface Internals {
   __childResources?: Set<Internals>;
 }
 
-/** This package's components, providers, and Kubernetes objects from which nothing follows that a pod could name. */
+/** Types that cannot create anything a pod refers to: this package's components, providers, and some Kubernetes kinds. */
 const UNRELATED =
   /^(etcd:index:|pulumi:providers:|kubernetes:(apps|policy|networking\.k8s\.io|rbac\.authorization\.k8s\.io)\/|kubernetes:core\/v1:Service$)/;
 
-/** Keys of `pod` that defaults fill in. */
+/** Keys of `pod` that are filled in by defaults, and refer to no other object. */
 const NAMES_NOTHING = ["liveness", "topologySpreadConstraints"];
 
 interface Args {
@@ -21,10 +21,10 @@ interface Args {
   awaits?: boolean | undefined;
 }
 
-/** The input `createsNoObjects`, for a config that adds something to pods. */
+/** Computes the `createsNoObjects` input, if the config adds something to pods. */
 export function aboutProgram({ spec, owner, awaits }: Args): pulumi.Inputs {
   const find = async (): Promise<boolean | undefined> => {
-    // The owner is known only after Pulumi has answered, and by then the program has declared what follows the cluster.
+    // Wait for the owner, so that the resources after the cluster in the program have been declared.
     const [known] = await Promise.all([ifPresent(pulumi.output(spec)), ifPresent(pulumi.output(owner))]);
     const adds =
       known?.backup || known?.jobs || Object.keys(known?.pod ?? {}).some((key) => !NAMES_NOTHING.includes(key));
@@ -34,8 +34,9 @@ export function aboutProgram({ spec, owner, awaits }: Args): pulumi.Inputs {
 }
 
 /**
- * Whether the program has declared nothing so far that could create a ServiceAccount, a Secret or another object that a pod
- * names. It judges by types alone: the name of a resource may depend on the cluster, and a chart does not tell its objects.
+ * Whether the program has so far declared nothing that could create a ServiceAccount, a Secret or another object that a
+ * pod refers to. Only types are checked: a resource's name may depend on the cluster, and a chart does not reveal its
+ * objects.
  */
 function createsNoObjects(): boolean {
   const { __childResources: declared } = (pulumi.runtime.getStackResource() ?? {}) as Internals;

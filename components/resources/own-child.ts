@@ -1,9 +1,9 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-/** It is no symbol, because `mergeOptions` drops those. */
+/** A string key, because `mergeOptions` drops symbols. */
 const OWN = "declaredByPulumiEtcd";
 
-/** Tells a component's own children from resources to which a program gives it as their `parent`. */
+/** Marks a component's own children, as opposed to resources that the program declares with it as their `parent`. */
 export function ownChild<Options extends pulumi.ResourceOptions>(opts: Options): Options {
   return { ...opts, [OWN]: true };
 }

@@ -12,8 +12,8 @@ type Fields = Record<string, unknown>;
 export type State = Record<string, { type: string; outputs: Fields }>;
 
 /**
- * The URN under which this stack's state has a dynamic resource with such outputs. It tells a renamed component from one whose
- * state was lost.
+ * The URN of a dynamic resource in this stack's state whose outputs match. Used to distinguish a renamed component from
+ * one whose state was lost.
  */
 export async function findInState(type: string, matches: (outputs: Fields) => boolean): Promise<string | undefined> {
   return (await findAllInState<Fields>(type)).find(({ outputs }) => matches(outputs))?.urn;
@@ -26,19 +26,19 @@ export async function findAllInState<Outputs>(type: string): Promise<{ urn: stri
     .map(([urn, { outputs }]) => ({ urn, outputs: fromWire(outputs) as Outputs }));
 }
 
-/** The Identity of this owner, which is an ID or the whole text of the annotation. */
+/** The URN of the Identity for `owner`, which is an ID or the full value of the owner annotation. */
 export function findOwner(owner: string): Promise<string | undefined> {
   return findInState("Identity", ({ ownerId }) => ownerId === owner.split(" ").at(-1));
 }
 
-/** The resource that has last updated a component's members. */
+/** The resource that last updated a component's members. */
 export interface LastUpdate {
   urn: string;
   outputs: Fields;
   state: State;
 }
 
-/** For `tls.pauseCAChange`. The owner's ID finds the resource of a component that this update renames. */
+/** For `tls.pauseCAChange`. If this update renames the component, the resource is found by its owner's ID. */
 export async function readLastUpdate(
   kind: "Rollout" | "HostRollout",
   { name, parent }: { name: string; parent: pulumi.Resource },
@@ -87,7 +87,7 @@ async function readState(): Promise<State> {
 /** Undefined with Pulumi's mocks. */
 async function loadState(): Promise<State | undefined> {
   let failure: unknown;
-  // Backends of Pulumi's first layout know a stack only by its last name.
+  // Backends with Pulumi's legacy layout know a stack only by its short name.
   for (const name of [stackName(), pulumi.getStack()]) {
     try {
       return (await pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", { stackName: name }))?.outputs;

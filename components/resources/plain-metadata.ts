@@ -3,8 +3,9 @@ import type { KubeObject } from "../../manifests";
 import { knownOf } from "./known";
 
 /**
- * The object with plain copies of its metadata, labels and annotations. Transformations spread these or assign to them, which has
- * no effect on an Output. Single values may still be Outputs, and so may whatever a preview does not know.
+ * Returns the object with plain copies of its metadata, labels and annotations. Transformations spread these or assign
+ * to them, which has no effect on an Output. Individual values, and anything unknown in a preview, may still be
+ * Outputs.
  */
 export async function withPlainMetadata(object: KubeObject): Promise<KubeObject> {
   const metadata = await plain(object.metadata);

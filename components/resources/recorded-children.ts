@@ -4,8 +4,8 @@ import { stateIfReadable } from "./own-state";
 import { urnsOf } from "./urns";
 
 /**
- * The stored outputs of a component's children of one type, also if this update renames the component. `suffix`: what
- * their names add to that of the component.
+ * The stored outputs of a component's children of one type, even if this update renames the component. `suffix`: what
+ * their names append to the component's name.
  */
 export async function recordedChildren<Outputs>(
   component: pulumi.Resource,

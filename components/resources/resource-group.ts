@@ -13,7 +13,7 @@ export class ResourceGroup extends ObjectParent {
     super(`etcd:index:${type}`, name, {}, ownChild({ parent }));
     inheritOrigins(this, parent);
     this.within = { parent: this, aliases: [{ parent }] };
-    // If a check fails while this call waits in the engine, Pulumi prints a stack trace below the reason.
+    // Wait for Identity: if a check fails while this call is pending, Pulumi prints a stack trace below the reason.
     this.registerOutputs(first ? first.urn.apply(() => ({})) : {});
   }
 }

@@ -9,7 +9,7 @@ export function stackName(): string {
   return `${organization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
 }
 
-/** The usual call of `setMocks` names none. */
+/** A typical `setMocks` call sets no organization. */
 function organization(): string {
   try {
     return pulumi.getOrganization();
@@ -26,7 +26,7 @@ export function lastOperation(rollout: RolloutOutputs): pulumi.Output<LastOperat
     durationMs: rollout.durationMs,
     completedAt: rollout.completedAt,
     restarts: rollout.restarts,
-    // A preview takes a field that the state of an earlier release lacks for unknown, and would show a change.
+    // State from an earlier release lacks this field. A preview would treat it as unknown, and show a change.
     __timeline: knownOf(rollout.__timeline).then(({ value }) => value),
   });
 }

@@ -25,7 +25,7 @@ export async function urnsOf(resource: pulumi.Resource): Promise<string[]> {
 
 async function resolved(urns: pulumi.Input<string>[]): Promise<string[]> {
   const all = await Promise.all(urns.map((urn) => ifPresent(pulumi.output(urn))));
-  // The SDK writes the stack as a parent into aliases, and the engine leaves it out.
+  // The SDK includes the stack as a parent in aliases, but the engine omits it.
   return all.flatMap((urn) => urn?.replace("::pulumi:pulumi:Stack$", "::") ?? []);
 }
 

@@ -3,8 +3,9 @@ import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { basename, isAbsolute } from "node:path";
 
 /*
- * With `--run-program`, a refresh and a destroy give the program the old outputs of every resource, exactly as `up --target`
- * does for those that it skips. Pulumi has no API that tells these apart, so the command line of the CLI has to.
+ * With `--run-program`, a refresh or destroy gives the program the old outputs of every resource, exactly as
+ * `up --target` does for the resources that it skips. Pulumi has no API to tell these cases apart, so this module reads
+ * the CLI's command line.
  */
 
 export interface RunningProcess {
@@ -13,26 +14,26 @@ export interface RunningProcess {
   args: string[];
 }
 
-/** With their aliases. */
+/** Pulumi commands, including their aliases. */
 const APPLYING = ["up", "update", "preview", "pre", "watch"];
 const NOT_APPLYING = ["refresh", "destroy", "down", "dn"];
 
-/** Before the command, any other flag takes the next argument as its value. */
+/** Flags that do not consume the next argument. Any other flag before the command does. */
 const WITHOUT_VALUE =
   /=|^-[^-].|^-[eQ]$|^--(emoji|fully-qualify-stack-names|disable-integrity-checking|logflow|logtostderr|non-interactive)$/;
 
-/** Whether this program runs for a refresh or a destroy, which apply no inputs. False in case of doubt. */
+/** Whether this program runs for a refresh or a destroy, which apply no inputs. False if in doubt. */
 export function appliesNothing(processes = listProcesses(), pid = process.pid): boolean {
   const lines = commandLines(processes, pid);
   return lines.length > 0 && lines.every((args) => NOT_APPLYING.includes(commandOf(args)));
 }
 
-/** The arguments of each CLI for which this program may run. Empty if they cannot be read. */
+/** The arguments of each CLI process that may be running this program. Empty if they cannot be read. */
 export function commandLines(processes = listProcesses(), pid = process.pid): string[][] {
   return clisOf(processes, pid).map(({ args }) => args.slice(1));
 }
 
-/** A stack, a folder or a message may be named like a command. */
+/** Skips flag values, because a stack, directory or message may have the same name as a command. */
 function commandOf(args: string[]): string {
   for (let index = 0; index < args.length; index++) {
     const arg = args[index]!;
@@ -49,7 +50,10 @@ export function cliProgram(processes = listProcesses(), pid = process.pid): stri
   return cli && isAbsolute(cli.args[0]!) ? cli.args[0]! : "pulumi";
 }
 
-/** The CLI starts an ordinary program. Inline programs of the Automation API start their CLIs, and share one process. */
+/**
+ * An ordinary program is a descendant of its CLI. Inline Automation API programs share a process, which starts the
+ * CLIs.
+ */
 function clisOf(processes: RunningProcess[], pid: number): RunningProcess[] {
   const isCli = ({ args }: RunningProcess): boolean => basename(args[0] ?? "") === "pulumi";
   const inline = processes.filter((each) => each.parent === pid && isCli(each) && each.args.includes("auto.inline"));
@@ -81,7 +85,7 @@ function readProcess(pid: number): RunningProcess[] {
     const parent = /^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1];
     return [{ pid, parent: Number(parent), args: readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0") }];
   } catch {
-    // It has ended meanwhile.
+    // The process has exited in the meantime.
     return [];
   }
 }

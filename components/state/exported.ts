@@ -27,11 +27,11 @@ export interface ExportedState {
 const TIMEOUT_MS = 60_000;
 
 /**
- * The stack's state, or undefined if it cannot be read. Only the CLI shows the resources that are pending deletion: what a program
- * can read of the state leaves them out. `stack`: organization, project and stack.
+ * The stack's state, or undefined if it cannot be read. It runs the CLI, because the state that a program can read
+ * omits resources that are pending deletion. `stack`: organization, project and stack.
  */
 export async function exportState(stack: string): Promise<ExportedState | undefined> {
-  // Backends of Pulumi's first layout know a stack only by its last name.
+  // Backends with Pulumi's legacy layout know a stack only by its short name.
   for (const name of [stack, stack.split("/").at(-1)!]) {
     const entries = await entriesOf(name);
     if (entries) return { stack: name, entries };

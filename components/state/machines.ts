@@ -3,13 +3,13 @@ export interface Machine {
   urn: string;
   /** Absent for a component, and in a preview that creates or replaces the resource. */
   id?: string | undefined;
-  /** The hosts that it stands for. Empty if the program does not tell. */
+  /** The hosts that run on it. Empty if the program does not show which. */
   hosts: string[];
-  /** Only in a preview: `replaced` if it creates or replaces the resource, `changed` if it only does not know the address. */
+  /** Only in a preview: `replaced` if the resource is created or replaced, `changed` if only its address is unknown. */
   fate?: "replaced" | "changed" | undefined;
 }
 
-/** A component declares its inputs before it knows the machines. Any further ones share the last input. */
+/** A component must declare its inputs before it knows the machines. Any extra machines share the last input. */
 export function markerCount(hosts: number): number {
   return 4 * hosts + 4;
 }
@@ -29,7 +29,7 @@ export function holdsNoData(urn: string): boolean {
   return /^(pulumi|tls|random):/.test(partsOf(urn).type);
 }
 
-/** Goes by the type, such as `aws:ec2/instance:Instance` or `hcloud:index/server:Server`. */
+/** Guesses from the type, such as `aws:ec2/instance:Instance` or `hcloud:index/server:Server`. */
 export function looksLikeMachine(urn: string): boolean {
   return /(instance(v\d|fromtemplate)?|server|machine|droplet|vm(qemu)?|:device|^libvirt:.*:domain)$/i.test(
     partsOf(urn).type,

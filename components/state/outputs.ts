@@ -1,16 +1,16 @@
 /**
- * What the components put out. These types are the package's own: they reach no other file, since a program's compiler
- * reads every file that they would reach.
+ * The types of the components' outputs. This file imports nothing, because a program's compiler would have to read
+ * every file that these types refer to.
  */
 
-/** Names a cert-manager issuer. */
+/** A reference to a cert-manager issuer. */
 export interface IssuerReference {
   apiGroup: string;
   kind: string;
   name: string;
 }
 
-/** A raft member, with the URLs that it is registered under. */
+/** An etcd member and its registered URLs. */
 export interface Member {
   name: string;
   id: string;
@@ -18,9 +18,9 @@ export interface Member {
   clientUrls: string[];
 }
 
-/** Progress of an operation, as a condition of a Kubernetes status. */
+/** The progress of an operation, as a Kubernetes status condition. */
 export interface Condition {
-  /** KubeDB's names of the phases. */
+  /** The phase, as KubeDB names it. */
   type: "CertificateSynced" | "UpdateEtcdPetSet" | "RestartEtcdPods" | "UpdateDatabase" | "Successful";
   status: "True" | "False";
   reason: string;
@@ -29,21 +29,21 @@ export interface Condition {
   lastTransitionTime: string;
 }
 
-/** What the restart of one member took. */
+/** The restart of one member. */
 export interface RestartRecord {
   member: string;
-  /** The rolling restart as the steps name it, such as `pass 1/2`. */
+  /** The rolling restart that it was part of, as named in the steps, such as `pass 1/2`. */
   pass: string;
   /** From the eviction until the cluster was healthy again, in milliseconds. */
   durationMs: number;
   wasLeader: boolean;
 }
 
-/** A finished step, and its time. */
+/** A finished step and its timing. */
 export interface TimedStep {
-  /** In the words of the plan. */
+  /** The step's text, as in `LastOperation.steps`. */
   step: string;
-  /** The end of the step before, RFC 3339. */
+  /** When the previous step ended, RFC 3339. */
   startedAt: string;
   durationMs: number;
   /** The rolling restart that the step belongs to, such as `pass 1/2`. Absent in records of earlier releases. */
@@ -54,20 +54,20 @@ export interface TimedStep {
   result?: string;
 }
 
-/** When an update did what. */
+/** The timing of an update's steps and leader changes. */
 export interface Timeline {
-  /** Also those for a new CA, which come before the certificates and are not in `LastOperation.steps`. */
+  /** The same steps as `LastOperation.steps`, including those that make the members trust a new CA. */
   steps: TimedStep[];
-  /** Every leader that the update has seen, and since when, RFC 3339. */
+  /** Every leader that the update observed, and since when, RFC 3339. */
   leaders: { member: string; since: string }[];
 }
 
-/** The last TLS or template change, as it was carried out. */
+/** The last operation that was run on the members, such as a TLS change or a change of the pod template. */
 export interface LastOperation {
   /**
-   * What it did with TLS; `template`: nothing but another restart of the members, such as for another version;
-   * `expand`: nothing but larger volumes; `defragment`: nothing but work on the members' databases; `replace`: one member
-   * has a new volume; `restore`: the members have the data of a snapshot.
+   * The kind of operation. `add`, `remove`, `reissue` and `rotate` are TLS changes. `template`: the members were only
+   * restarted, for example for a new version. `expand`: the volumes were only expanded. `defragment`: the databases were
+   * only defragmented. `replace`: one member got a new volume. `restore`: the data was restored from a snapshot.
    */
   operation:
     | "create"
@@ -82,15 +82,15 @@ export interface LastOperation {
     | "defragment"
     | "replace"
     | "restore";
-  /** In the words of the plan. */
+  /** The steps that were run, worded as in the plan. */
   steps: string[];
   durationMs: number;
   /** RFC 3339. */
   completedAt: string;
   restarts: RestartRecord[];
   /**
-   * For `pulumi-etcd-timeline`. Pulumi prints no fields whose names begin with two underscores. Absent in previews, and
-   * after an operation of an earlier release.
+   * For `pulumi-etcd-timeline`. Pulumi does not print fields whose names begin with two underscores. Absent in
+   * previews, and if an earlier release ran the operation.
    */
   __timeline?: Timeline | undefined;
 }
@@ -101,9 +101,9 @@ export interface WorkloadChange {
   created?: string | undefined;
 }
 
-/** The outages that an update has left near. */
+/** Imminent outages that an update found and did not prevent. */
 export interface NearOutages {
-  /** When it found them, by the clock of its machine, in milliseconds since 1970. */
+  /** When they were found, in milliseconds since 1970, by the clock of the machine that ran the update. */
   at: number;
   lines: string[];
 }

@@ -5,7 +5,7 @@ function componentOf(urn: string, suffix: string): { project: string; type: stri
   return { project, type: type.slice(0, type.lastIndexOf("$")), name: name.slice(0, name.length - suffix.length) };
 }
 
-/** The refusal of a component that the state has under another name or parent. It takes the URNs of the same child. */
+/** The error for a component that is in the state under another name or parent. Takes one child's old and new URNs. */
 export function renamedText(formerUrn: string, urn: string, suffix = ""): string {
   const [former, now] = [componentOf(formerUrn, suffix), componentOf(urn, suffix)];
   const alias =

@@ -2,12 +2,12 @@ import type { EtcdSpec, TlsSpec } from "../../config";
 import { type PodDefaults, withHeldServer } from "../../manifests";
 
 /**
- * The `spec` of Rollout, with the defaults that the members' template has. They are no output of their own, because a preview
- * would take that for unknown in the state of an earlier release, and show a change of the workload.
+ * Rollout's `spec`, plus the defaults that the members' pod template uses. They are not a separate output: state from
+ * an earlier release would lack it, so a preview would treat it as unknown and show a change to the workload.
  */
 export type RolloutSpec = EtcdSpec & {
   podDefaults?: PodDefaults | undefined;
-  /** While members keep their old server certificate for `tls.pauseCAChange`: the settings before the change. */
+  /** The TLS settings from before the rotation, while `tls.pauseCAChange` keeps members on their old server certificate. */
   pausedFrom?: TlsSpec | undefined;
 };
 

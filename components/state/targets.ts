@@ -1,6 +1,6 @@
 /*
- * Pulumi gives the program the old outputs of a resource that `--target` or `--exclude` leaves out, and has no API that says
- * which resources these are. So the command line of the CLI has to.
+ * Pulumi gives the program the old outputs of a resource that `--target` or `--exclude` skips, but has no API that says
+ * which resources these are. So this module reads the CLI's command line.
  */
 
 /** A flag with its value, if that is in the same argument. Short flags without a value may precede `-t` and `-x`. */
@@ -13,14 +13,14 @@ interface Selection {
 }
 
 /**
- * Whether a command leaves out all of these resources, given that it has left out one that depends on everything they depend
- * on. False in case of doubt.
+ * Whether a command skips all of `urns`. Assumes that it has skipped a resource which depends on everything that they
+ * depend on. False if in doubt.
  *
  * @param first The resource on which all others depend.
  */
 export function leavesOut(args: string[], urns: string[], first?: string, env = process.env): boolean {
   const selection = selectionOf(args);
-  // Flags may also come from variables, and `ps` splits an argument at its spaces.
+  // Flags may also come from environment variables, and `ps` splits an argument at its spaces.
   const isIncomplete =
     Object.keys(env).some((name) => /^PULUMI_OPTION_(TARGET|EXCLUDE)/.test(name)) ||
     (process.platform !== "linux" && urns.some((urn) => /\s/.test(urn)));

@@ -1,5 +1,5 @@
 /**
- * The names of a dynamic resource's fields in Pulumi's state. Pulumi hides fields whose names begin with two
+ * The prefix of a dynamic resource's hidden fields in Pulumi's state. Pulumi hides fields whose names begin with two
  * underscores (`resource.IsInternalPropertyKey`), so a preview shows only the fields that matter to people, and not the
  * whole spec in every row. `pulumi preview --json` and the state contain all fields.
  */
@@ -24,7 +24,7 @@ const SHOWN = new Set([
   "trust",
   "trustHoldsUntil",
   "lastBackup",
-  // Pulumi does not compare hidden fields with a saved plan.
+  // Must be visible, because Pulumi does not compare hidden fields with a saved plan.
   "readOnlyPreview",
 ]);
 

@@ -7,20 +7,20 @@ import { type GuardedInputs, type GuardPorts, namesOf } from "./inputs";
 /** A resource that was replaced, and that Pulumi deletes at the end of the next successful update. */
 export interface Pending {
   entry: StateEntry;
-  /** Whether the hosts depend on it, also through other resources. */
+  /** Whether the hosts depend on it, directly or indirectly. */
   isLinked: boolean;
-  /** The hosts for which the config still has this machine. */
+  /** The hosts that still use this machine in the config. */
   staying: string[];
-  /** The hosts whose members ran on it at the last update, and for which the config has another one. */
+  /** The hosts that used this machine at the last update, and use a different one in the config. */
   leaving: string[];
 }
 
-/** What a successful update may delete of the resources under the members. */
+/** The resources underlying the members that a successful update may delete. */
 export interface DeletionCandidates {
   /** Undefined if the state cannot be read. */
   stack: string | undefined;
   pending: Pending[];
-  /** The machines of the last update that the hosts no longer use. Pulumi deletes those that have left the program. */
+  /** Machines from the last update that the hosts no longer use. Pulumi deletes any that left the program. */
   dropped: Machine[];
 }
 
@@ -73,7 +73,8 @@ function hostsOn(
     machines.find(({ urn }) => urn === entry.urn)?.hosts ?? [];
   const arrived = hostsIn(news.identities, successor, entry);
   const moved = hostChanges(olds.spec, news.spec).moved.map(({ name }) => name);
-  // The outputs need not show on which of the two machines a member runs, as with a DNS name that only the hosts can resolve.
+  // The outputs may not show which of the two machines a member runs on, for example with a DNS name that only the
+  // hosts can resolve.
   const setBack = listed(olds).filter((name) => ![...listed(news), ...arrived, ...moved].includes(name));
   const assumed = looksLikeMachine(entry.urn) ? listed(news).filter((name) => !arrived.includes(name)) : [];
   const staying = [...hostsIn(news.identities, entry, successor), ...setBack.filter(isKept)];
@@ -81,7 +82,7 @@ function hostsOn(
   return { staying, leaving: leaving.filter((name) => isKept(name) && !staying.includes(name)) };
 }
 
-/** A new name of the stack or the project changes the URNs in the state, but not those in our inputs. */
+/** Renaming the stack or project changes the URNs in the state, but not the URNs in our inputs. */
 function withoutStack(urn: string): string {
   return urn.split("::").slice(2).join("::");
 }
@@ -99,7 +100,7 @@ function isAmong({ urn, id }: Instance, others: Instance[] = []): boolean {
 
 function withDependencies({ entries }: ExportedState, urns: string[]): Set<string> {
   const found = new Set(urns);
-  // A set also visits what is added on the way.
+  // Iterating over a Set also visits entries that are added during the loop.
   for (const urn of found)
     for (const entry of entries.filter((each) => each.urn === urn))
       for (const dependency of entry.dependencies ?? []) found.add(dependency);

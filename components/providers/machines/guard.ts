@@ -15,14 +15,14 @@ import { replacementWarning } from "./warning";
 
 type Provider = ReturnType<typeof provider>;
 
-/** The provider of HostRollout, which also keeps Pulumi from deleting machines that the cluster needs. See docs/adr/0035. */
+/** Wraps HostRollout's provider to keep Pulumi from deleting machines that the cluster needs. See docs/adr/0035. */
 export function guardingMachines(inner: Provider, guardPorts: GuardPorts): Provider {
   const veto = new DeletionVeto(guardPorts);
   const checked = new Set<string>();
   return {
     ...inner,
 
-    // A failed check ends the update before Pulumi's deletions, also with `--continue-on-error`.
+    // A failed check ends the update before Pulumi deletes anything, even with `--continue-on-error`.
     async check(before, after) {
       const [olds, news] = [parse(before), parse(after)];
       checked.add(news.resourceUrn);
@@ -35,17 +35,18 @@ export function guardingMachines(inner: Provider, guardPorts: GuardPorts): Provi
       const failures = failuresOf(await predictedProblems(deletions, guardPorts));
       const result =
         failures.length > 0 ? { inputs: { ...after }, failures } : await judge(await check(), deletions, guardPorts);
-      // The CLI ends this process after the last check of a preview.
+      // Flush the log: the CLI ends this process after a preview's last check.
       await logged();
       return result;
     },
 
-    // Pulumi asks without a check what the deletion of another resource would replace. `destroy --target` is meant to delete.
+    // A `diff` without a prior `check` means that Pulumi is asking what a deletion would replace. With
+    // `destroy --target`, the deletion is intended.
     async diff(id, before, after) {
       const [last, stored] = [parse(before), parse(after)];
       if (checked.has(stored.resourceUrn) || !last.spec?.hosts) return inner.diff(id, before, after);
       const machines = stored.machines?.filter((_, index) => isUnknown(stored[markerOf(index, last.spec.replicas)]));
-      // Up to release 0.4.0, the spec has kept the dependencies of all arguments.
+      // In state from release 0.4.0 or earlier, the spec has the dependencies of all arguments.
       const isAsked = Boolean(machines?.length) || (isUnknown(stored.spec) && !isUnknown(stored.owner));
       const refusal = isAsked && !appliesNothing() && (await veto.refusal(last, machines ?? []));
       return refusal ? failWithCode(refusal) : inner.diff(id, before, after);
@@ -53,14 +54,14 @@ export function guardingMachines(inner: Provider, guardPorts: GuardPorts): Provi
   };
 }
 
-/** These take the place of the other checks, whose advice would lead to the deletion. */
+/** Problems to report instead of running the other checks, whose advice would lead to the deletion. */
 async function predictedProblems(deletions: PendingDeletions, guardPorts: GuardPorts): Promise<CodedProblem[]> {
   const problems = pendingProblems(deletions);
   if (problems.length > 0 || !deletions.pending.some(({ isLinked }) => isLinked)) return problems;
   return emptyProblems(deletions, (await emptyHosts(deletions, guardPorts)) ?? [], false);
 }
 
-/** Adds to the result of the other checks, which have waited for new hosts to start. */
+/** Adds the guard's findings to the result of the other checks, which have already waited for new hosts to start. */
 async function judge(result: CheckResult, deletions: PendingDeletions, guardPorts: GuardPorts): Promise<CheckResult> {
   const { olds, news, pending, dropped } = deletions;
   if (result.failures.length > 0) {
@@ -69,7 +70,7 @@ async function judge(result: CheckResult, deletions: PendingDeletions, guardPort
   }
   if (pending.length + dropped.length === 0) return result;
   const discards = fromWire(result.inputs).discarded !== olds.discarded;
-  // A preview leaves hosts that do not answer yet to the update.
+  // If a host does not respond yet, a preview leaves the decision to the update.
   const empty = (await emptyHosts(deletions, guardPorts)) ?? (news.dryRun ? [] : namesOf(news.spec));
   const failures = failuresOf(emptyProblems(deletions, empty, discards));
   const warning = failures.length === 0 && droppedWarning(deletions);
@@ -77,7 +78,7 @@ async function judge(result: CheckResult, deletions: PendingDeletions, guardPort
   return { ...result, failures };
 }
 
-/** The hosts that show no data; undefined if one does not answer. */
+/** The hosts that have no data; undefined if any host does not respond. */
 async function emptyHosts({ news }: PendingDeletions, guardPorts: GuardPorts): Promise<string[] | undefined> {
   const ports = guardPorts.open(news.spec, news.access);
   const facts = await ports.hosts

@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import type { StateEntry } from "../../state/exported";
 import type { GuardPorts, Hosts } from "./inputs";
 
-/** What a machine's resource may have in its outputs, by host: its addresses, and its host key. */
+/** For each host, the values that identify it in a machine resource's outputs: its addresses and its host key. */
 export type Identities = Map<string, string[]>;
 
 const EVERYWHERE = ["0.0.0.0", "::"];
@@ -21,7 +21,7 @@ export async function identitiesOf({ spec, access }: Hosts, resolve: GuardPorts[
   return new Map(all.map(([name, values]) => [name, values.filter(isOwn)]));
 }
 
-/** The hosts that the entry's outputs identify. What `other` has, too, does not count. */
+/** The hosts that the entry's outputs identify, ignoring values that `other` also has. */
 export function hostsIn(identities: Identities, entry: StateEntry | undefined, other?: StateEntry): string[] {
   const [own, shared] = [textsIn(entry?.outputs), textsIn(other?.outputs)];
   return [...identities]
@@ -30,7 +30,7 @@ export function hostsIn(identities: Identities, entry: StateEntry | undefined, o
 }
 
 function textsIn(value: unknown): string[] {
-  // An address may have the length of its prefix.
+  // Strip the prefix length from an address in CIDR notation.
   if (typeof value === "string") return [value.trim().replace(/^([\da-f.:]+)\/\d+$/, "$1")];
   return typeof value === "object" && value !== null ? Object.values(value).flatMap(textsIn) : [];
 }

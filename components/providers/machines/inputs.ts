@@ -4,23 +4,23 @@ import type { ExportedState } from "../../state/exported";
 import type { Machine } from "../../state/machines";
 import type { AwaitingInputs } from "../base";
 
-/** The hosts as one update has them. */
+/** The hosts as of one update. */
 export interface Hosts {
   spec: EtcdSpec;
   access: HostsAccess;
   machines?: Machine[] | undefined;
 }
 
-/** What the guard reads of the inputs of HostRollout. */
+/** The inputs of HostRollout that the guard reads. */
 export interface GuardedInputs extends AwaitingInputs, Hosts {
   owner: string;
 }
 
-/** What the guard asks. */
+/** The guard's access to the state, DNS and the hosts. */
 export interface GuardPorts {
   /** Undefined if it cannot be read. */
   state(owner: string): Promise<ExportedState | undefined>;
-  /** The IP addresses of a DNS name; empty if it has none here. */
+  /** Resolves a DNS name to IP addresses; empty if it does not resolve from this machine. */
   resolve(name: string): Promise<string[]>;
   open(spec: EtcdSpec, access: HostsAccess): HostsPorts & { close(): Promise<void> };
 }
@@ -29,7 +29,7 @@ export function namesOf({ hosts }: EtcdSpec): string[] {
   return hosts!.members.map(({ name }) => name);
 }
 
-/** With one or two members, the quorum needs all. */
+/** With one or two members, a quorum needs every member. */
 export function canSpareOne({ replicas }: EtcdSpec): boolean {
   return replicas >= 3;
 }

@@ -11,7 +11,7 @@ export interface PendingDeletions extends DeletionCandidates {
   news: GuardedInputs;
 }
 
-/** Refuses an update after which Pulumi would delete a machine on which a member still runs. It needs no host. */
+/** Refuses an update after which Pulumi would delete a machine on which a member still runs. Contacts no host. */
 export function pendingProblems(deletions: PendingDeletions): CodedProblem[] {
   const isMoved = (name: string): boolean => name === replacedMember(deletions);
   const needed = deletions.pending.filter(({ staying, leaving }) => staying.length > 0 || !leaving.every(isMoved));
@@ -21,8 +21,8 @@ export function pendingProblems(deletions: PendingDeletions): CodedProblem[] {
 }
 
 /**
- * Refuses an update that would succeed although hosts have no data, while their previous machines may have it.
- * `discards`: whether the update uses up the value of `discardData`.
+ * Refuses an update that would succeed although some hosts have no data and their previous machines may still have it.
+ * `discards`: whether this update consumes the `discardData` value.
  */
 export function emptyProblems(deletions: PendingDeletions, empty: string[], discards: boolean): CodedProblem[] {
   const { olds, news, pending, dropped } = deletions;
@@ -40,7 +40,7 @@ export function emptyProblems(deletions: PendingDeletions, empty: string[], disc
   return [codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, fix)];
 }
 
-/** What must precede any other advice, because that leads to a successful update. */
+/** A warning that must come before any other advice, because a successful update would trigger the deletions. */
 export function deletionWarning({ stack, pending, dropped, olds, news }: PendingDeletions): CodedProblem | undefined {
   const problem = (rule: string, fix: string): CodedProblem =>
     codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, fix);
@@ -61,7 +61,7 @@ export function deletionWarning({ stack, pending, dropped, olds, news }: Pending
   );
 }
 
-/** For members that stay on machines which Pulumi may delete, although no check can tell. */
+/** Warns about members that stay on machines which Pulumi may delete, when no check can be sure. */
 export function droppedWarning(deletions: PendingDeletions): string | undefined {
   const { olds, news, dropped, stack } = deletions;
   const moved = [...hostChanges(olds.spec, news.spec).moved.map(({ name }) => name), replacedMember(deletions)];
@@ -72,7 +72,7 @@ export function droppedWarning(deletions: PendingDeletions): string | undefined 
   return `etcd:hosts: no longer depends on ${listed(used)}. If a machine ${when}, this update deletes it with its member's data. See ${WAY_OUT}`;
 }
 
-/** The member that this update takes off its machine. The only member of a cluster cannot be replaced. */
+/** The member that this update moves off its machine. A cluster's only member cannot be replaced. */
 function replacedMember({ olds, news }: PendingDeletions): string | undefined {
   const { replace } = news.spec.rollout;
   const isNew = replace !== undefined && replace !== olds.spec.rollout.replace;

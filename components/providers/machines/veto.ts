@@ -5,7 +5,7 @@ import { type Machine, partsOf } from "../../state/machines";
 import { hostsIn, identitiesOf } from "./identities";
 import { canSpareOne, type GuardedInputs, type GuardPorts, namesOf } from "./inputs";
 
-/** As long as an election takes. */
+/** Together, these attempts last about as long as an election. */
 const LOOKS = 3;
 const PAUSE_MS = 1000;
 
@@ -14,12 +14,12 @@ const PAUSE_MS = 1000;
  * member. A retry is a new command, so the other members must also be healthy.
  */
 export class DeletionVeto {
-  /** The host or resource that this command has let go, by the ID of the cluster's owner. */
+  /** The host or resource whose deletion this command has already allowed, keyed by the cluster's owner and name. */
   readonly #released = new Map<string, string>();
 
   constructor(private readonly guardPorts: GuardPorts) {}
 
-  /** `last`: the hosts as the last update has left them. `machines`: empty if the state does not tell which resource goes. */
+  /** `last`: the hosts as of the last update. `machines`: empty if the state does not show which resource is deleted. */
   async refusal(last: GuardedInputs, machines: Machine[]): Promise<Refusal | undefined> {
     const leaving = await this.#leaving(last, machines);
     if (leaving.length === 0) return undefined;
@@ -34,7 +34,7 @@ export class DeletionVeto {
     return new Refusal([codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, fix)]);
   }
 
-  /** The names of the hosts that lose their machines. Any other text stands for a host that cannot be told. */
+  /** The names of the hosts that lose their machines. Any other string stands for a host that cannot be identified. */
   async #leaving(last: GuardedInputs, machines: Machine[]): Promise<string[]> {
     const gone = last.access.hosts.filter((host) => host.gone).map(({ name }) => name);
     if (gone.length === last.spec.replicas) return [];
@@ -43,10 +43,10 @@ export class DeletionVeto {
     const { entries = [] } = (await state(last.owner)) ?? {};
     const leaving = machines.map(async ({ urn, id, hosts }): Promise<string[]> => {
       const entry = entries.find((each) => each.urn === urn && !each.delete);
-      // An earlier update has deleted it already. Pulumi asks again, and must be able to create the replacement.
+      // A previous update already deleted it. Pulumi asks again, and must be able to create the replacement.
       if (entry?.pendingReplacement) return [];
       const found = hosts.length > 0 ? hosts : hostsIn(await identitiesOf(last, resolve), entry);
-      // A component may have several machines, so each question counts.
+      // A component may contain several machines, so count each call as a different machine.
       return found.length > 0 ? found : [id === undefined ? randomUUID() : urn];
     });
     return [...new Set((await Promise.all(leaving)).flat())].filter((name) => !gone.includes(name));
@@ -79,7 +79,7 @@ export class DeletionVeto {
     return { why: `the other members are not all healthy (${why})`, fix };
   }
 
-  /** The machine that goes may be dead already, so it is not asked. */
+  /** Skips the machine that is being deleted, because it may be dead already. */
   async #unhealthy({ spec, access }: GuardedInputs, leaving: string): Promise<string | undefined> {
     const hosts = access.hosts.map((host) => (host.name === leaving ? { ...host, gone: true } : host));
     const ports = this.guardPorts.open(spec, { ...access, hosts });
@@ -102,7 +102,7 @@ interface DeletionProblem {
   fix: string;
 }
 
-/** A member is ready only while it can serve a linearizable read. etcd's own list counts, because the state may lag behind. */
+/** A member is ready only while it can serve a linearizable read. Uses etcd's member list, as the state may be stale. */
 async function whyNoQuorum(cluster: Cluster, spec: EtcdSpec, leaving: string): Promise<string | undefined> {
   const ready = (await cluster.pods()).filter((pod) => pod.ready && pod.name !== leaving);
   const isDown = (name: string): boolean => name !== leaving && !ready.some((pod) => pod.name === name);

@@ -4,8 +4,8 @@ import { canSpareOne, type GuardedInputs, namesOf } from "./inputs";
 const ROLL_OUT = "docs/hosts.md (Roll out a new image)";
 
 /**
- * For a preview that may replace the machines of running members. Pulumi does not ask before it creates a replacement, and the
- * preview does not know where the members would go.
+ * A warning for a preview that may replace the machines of running members. Pulumi does not consult this provider
+ * before it creates a replacement, and the preview does not know where the members would go.
  */
 export function replacementWarning({ spec }: GuardedInputs, { machines = [] }: GuardedInputs): string | undefined {
   const runs = (name: string): boolean => namesOf(spec).includes(name);

@@ -2,7 +2,10 @@ import { hasKubernetes } from "../cluster";
 import { defaultClassNotes } from "../data";
 import type { Part, Planning } from "./action";
 
-/** The part, if it makes the volumes of these ordinals anew. The first such part has the note on their StorageClass. */
+/**
+ * Records in `part` that it recreates the volumes of these ordinals. The first such part also gets the note about their
+ * StorageClass.
+ */
 export async function withNewVolumes(planning: Planning, part: Part, ordinals: number[]): Promise<Part> {
   if (ordinals.length === 0) return part;
   const { newVolumes } = await planning.look();

@@ -27,42 +27,49 @@ import { revisionOf, type Trust } from "../x509";
  */
 export interface UpdateRequest extends OwnerClaim {
   spec: EtcdSpec;
-  /**
-   * The cluster's own CA, PEM. Absent with other certificate sources, and in a preview as long as it does not exist.
-   */
+  /** The cluster's own CA, as PEM. Absent with other certificate sources, and in a preview until the CA exists. */
   ca?: string | undefined;
   /** Only in a preview: whether the update creates a new key for the cluster's own CA. */
   createsCaKey?: boolean;
   /** Only in a preview: fingerprints of the certificates that Pulumi will write, by alias. An unknown one matches none. */
   leaves?: Record<string, string> | undefined;
-  /** Only in a preview: whether the program certainly creates none of the objects that pods name. */
+  /** Only in a preview: whether the program is known to create none of the objects that pods refer to. */
   createsNoObjects?: boolean | undefined;
-  /** Only in a preview: whether the program may create what the config names. */
+  /** Only in a preview: whether the program may create the objects that the config refers to. */
   awaits?: boolean | undefined;
-  /** Only in a preview: whether a Secret may exist although it is not found, because the account may only read. */
+  /** Only in a preview: whether a Secret that is not found may still exist, because the account is read-only. */
   hidesSecrets?: true;
-  /** Only in the second half: what the trust bundle will hold in the end, PEM; absent as long as that is not known. */
+  /** Only in the second half: the final content of the trust bundle, as PEM. Absent until that is known. */
   settled?: string;
-  /** While a change of the CA is paused: the settings before it. */
+  /** While a CA rotation is paused: the TLS settings from before the rotation. */
   formerTls?: TlsSpec | undefined;
-  /** If these have `tls.ca`: a server certificate of that CA. `unknown` in a preview if the update creates it. */
+  /**
+   * If `formerTls` has `tls.ca`: a server certificate issued by that CA. `unknown` in a preview if the update creates
+   * it.
+   */
   formerLeaf?: SecretMaterial | "unknown" | undefined;
-  /** Only in a preview: the last config that the first half knows. After a lost state, the second may know none yet. */
+  /**
+   * Only in a preview: the previous config known to the first half. After the state was lost, the second half may have
+   * none.
+   */
   previousOfFirstHalf?: EtcdSpec | undefined;
   /** Only in the first half, which knows the config of a failed first update: whether Pulumi's state lacks the workload. */
   isUnrecorded?: boolean | undefined;
-  /** Only in an update: what its preview has called it. An unchanged config does not tell. */
+  /** Only in an update: the kind that its preview determined, which cannot be derived from an unchanged config. */
   planned?: OperationKind | undefined;
   /**
-   * Name of the process that carries out the update, such as host and process ID. Only one holder at a time may update
-   * a cluster. Absent: no other update is possible, so there is no Lease.
+   * Identifies the process that runs the update, for example by host and process ID. Only one holder at a time may
+   * update a cluster. If absent, no concurrent update is possible, so no Lease is taken.
    */
   holder?: string;
 }
 
 /** The cluster between two actions. */
 export interface State<P extends Ports = Ports> extends Predicted {
-  /** Its `cluster` restarts members with the etcd release that they run; only `rollToConfig` changes the release. */
+  /**
+   * Its `cluster` restarts members with the etcd release that they already run. Only `rollToConfig` changes the
+   * release.
+   */
   observation: Observation<P>;
   /** What the trust bundle holds, or held before somebody deleted it; absent if there is none. */
   bundle?: Trust | undefined;
@@ -70,20 +77,20 @@ export interface State<P extends Ports = Ports> extends Predicted {
   lacksBundle?: boolean;
 }
 
-/** Only in a preview: where the plan so far has overtaken what the live cluster answers. */
+/** Only in a preview: the effects of the plan so far, which the live cluster does not show. */
 interface Predicted {
-  /** The ordinals of members whose volumes are made anew. */
+  /** The ordinals of members whose volumes are recreated. */
   newVolumes?: number[];
   /** The ordinals of members whose volumes have grown. */
   grownVolumes?: number[];
-  /** Whether all members and their volumes are given up for other data. */
+  /** Whether all members and their volumes are discarded and replaced with other data. */
   hasOtherData?: boolean;
-  /** Whether the first member has started anew, on the etcd of the spec. */
+  /** Whether the first member has started from scratch, with the spec's etcd version. */
   startsAnew?: boolean;
-  /** Whether the cluster was prepared for the etcd of the spec, which members run from the next restart on. */
+  /** Whether the cluster has been prepared for the spec's etcd version, which members run after their next restart. */
   isPrepared?: boolean;
   hasOtherLeader?: boolean;
-  /** Whether members that were down have got the settings of the config. */
+  /** Whether members that were down have received the config's settings. */
   isRevived?: boolean;
   /** Whether members answer again: after a restart, with new certificates, or with restored data. */
   answers?: boolean;
@@ -107,7 +114,7 @@ export async function lookAt(cluster: Cluster, request: UpdateRequest, previous?
   return { observation: { ...observation, cluster: present, ...lastTls }, bundle, lacksBundle };
 }
 
-/** Whether the update writes the workload for another reason than its template or its metadata. */
+/** Whether the update writes the workload for a reason other than its template or its metadata. */
 function isWritten({ workload }: Observation, spec: EtcdSpec, previous: EtcdSpec | undefined): boolean {
   if (!workload) return false;
   if (workload.replicas !== spec.replicas) return true;
@@ -115,8 +122,8 @@ function isWritten({ workload }: Observation, spec: EtcdSpec, previous: EtcdSpec
 }
 
 /**
- * Renders the present number of members: it changes after the last restart. `keepsHeld`: whether members that serve a copy of their
- * old server certificate go on doing so.
+ * Renders the current number of members, because scaling comes after the last restart. `keepsHeld`: whether members
+ * that serve a copy of their old server certificate keep doing so.
  */
 export function renderingOf(
   { spec: wanted, owner }: UpdateRequest,
@@ -131,12 +138,12 @@ export function renderingOf(
   return { spec, owner, offered, ...(tls && { tls }), ...(bundle && { trustRevision: revisionOf(bundle) }) };
 }
 
-/** The present members, with the spec of the update. */
+/** The current members, with the update's spec. */
 export function wantedCluster<P extends Ports>({ spec }: UpdateRequest, { observation }: State<P>): Cluster<P> {
   return observation.cluster.withSpec(withSize(spec, observation));
 }
 
-/** The spec with the present number of members, and the volumes that Kubernetes does not change in the workload. */
+/** The spec with the current number of members, and the workload's immutable storage settings. */
 function withSize(spec: EtcdSpec, { cluster }: Pick<Observation, "cluster">): EtcdSpec {
   const { replicas, storage } = cluster.spec;
   const { size, className } = spec.storage;

@@ -1,11 +1,11 @@
 import type { ExitCause, ProgramExit } from "../ports";
 
-/** Log levels that say why etcd ended. */
+/** The log levels of messages that explain why etcd exited. */
 const ERROR_LEVELS = new Set(["fatal", "panic", "error"]);
 
 /**
- * Why a container ended, from its termination message. The message is the end of the container's log: etcd's last error
- * in it gives the reason. The result begins with a colon and a space; it is empty if there is no message.
+ * Why a container exited, from its termination message. That message is the end of the container's log, where etcd's
+ * last error gives the reason. The result starts with a colon and a space, or is empty if there is no message.
  */
 export function exitReason(message: string | undefined): string {
   const text = message?.trim();
@@ -13,10 +13,10 @@ export function exitReason(message: string | undefined): string {
   return `: ${lastError(text) ?? text}`;
 }
 
-/** As `exitReason`, in one line for people. It is empty if the log has only what etcd writes while all is well. */
+/** Like `exitReason`, but a single line for display. Empty if the log contains only etcd's routine messages. */
 export function exitLine(log = ""): string {
   const lines = log.trim().split("\n");
-  // Go prints the usage after a wrong flag.
+  // Go prints the usage text after an invalid flag.
   const line = lastError(log) ?? lines.find((each) => WRONG_FLAG.test(each)) ?? lastWords(lines.at(-1)!);
   return line ? `: ${line.length > LONGEST_LINE ? `${line.slice(0, LONGEST_LINE)}...` : line}` : "";
 }
@@ -24,19 +24,19 @@ export function exitLine(log = ""): string {
 const WRONG_FLAG = /^(flag provided but not defined|flag needs an argument|invalid (boolean )?value)/;
 const LONGEST_LINE = 300;
 
-/** etcd logs some of the reasons for which it exits as warnings. */
+/** etcd logs some of its reasons for exiting as warnings. */
 function lastWords(line: string): string | undefined {
   return /^\{|\}$/.test(line) ? errorLine(line.replace('"level":"warn"', '"level":"fatal"')) : line.trim();
 }
 
-/** The last error in the end of etcd's log; undefined if there is none. */
+/** The last error in the tail of etcd's log, or undefined if there is none. */
 export function lastError(log: string): string | undefined {
   return log.trim().split("\n").map(errorLine).findLast(Boolean);
 }
 
 function errorLine(line: string): string | undefined {
-  // Go prints the first of these before the stack; etcd's own log line about the panic may be cut off. systemd logs the
-  // second if it cannot start etcd at all.
+  // Go prints `panic:` or `fatal error:` before the stack trace; etcd's own log line about the panic may be cut off.
+  // systemd logs `Failed` if it cannot start etcd at all.
   if (/^(panic|fatal error): |^\S+\.service: Failed /.test(line)) return line;
   try {
     const { level, msg, error } = JSON.parse(line) as { level?: string; msg?: string; error?: string };
@@ -58,17 +58,17 @@ const CAUSES: [RegExp, ExitCause][] = [
   [/found data inconsistency with peers/, "data-differs"],
 ];
 
-/** Why etcd has ended, from the end of its log. */
+/** Why etcd exited, from the tail of its log. */
 export function exitCause(log: string | undefined): ExitCause {
   const reason = exitReason(log);
   return CAUSES.find(([pattern]) => pattern.test(reason))?.[1] ?? "other";
 }
 
-/** How a program has failed that takes, restores or tries a snapshot. */
+/** Classifies the failure of a program that takes, restores or tests a snapshot. */
 export function programExit(code: number, reason: string): ProgramExit {
   const exit = { code, reason };
   if (reason.includes("no space left")) return { ...exit, cause: "no-space" };
-  // From 126 on, the program was killed or never ran.
+  // An exit code of 126 or higher means that the program was killed or never ran.
   if (
     code >= 126 ||
     /quota exceeded|permission denied|read-only file system|out of memory|cannot allocate/.test(reason)

@@ -1,4 +1,7 @@
-/** Answers to reads, for callers that want one picture of the cluster and not the newest. Failures are not kept. */
+/**
+ * A cache of reads, for callers that want one view of the cluster rather than the latest state. Failures are not
+ * cached.
+ */
 export class Memory {
   readonly #answers = new Map<string, Promise<unknown>>();
 
@@ -10,7 +13,7 @@ export class Memory {
       this.#answers.set(key, answer);
       answer.catch(() => this.#answers.get(key) === answer && this.#answers.delete(key));
     }
-    // Callers sort and extend what they get.
+    // Return a copy, because callers sort and extend the result.
     return answer.then((value) => structuredClone(value));
   }
 

@@ -1,9 +1,9 @@
-/** A new connection to a member takes seven round trips until its first answer. The rest is for lost packets. */
+/** A new connection to a member takes seven round trips until its first response. The rest allows for packet loss. */
 const TRIPS_PER_CALL = 16;
 
 const SAMPLES = 9;
 
-/** How far away the cluster is, by the time that its last answers took. */
+/** Estimates the round-trip latency to the cluster from its recent response times. */
 export class RoundTrip {
   #samples: number[] = [];
 
@@ -11,7 +11,10 @@ export class RoundTrip {
     this.#samples = [...this.#samples, ms].slice(-SAMPLES);
   }
 
-  /** What the distance adds to the deadline of a call, in milliseconds. A few slow answers are the server's own. */
+  /**
+   * The time to add to a call's deadline for latency, in milliseconds. Uses the lower quartile, because a few slow
+   * responses are due to the server itself.
+   */
   get allowanceMs(): number {
     const sorted = this.#samples.toSorted((a, b) => a - b);
     return Math.round(TRIPS_PER_CALL * (sorted[sorted.length >> 2] ?? 0));

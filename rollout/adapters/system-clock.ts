@@ -1,7 +1,10 @@
 import { performance } from "node:perf_hooks";
 import type { Clock } from "../ports";
 
-/** Smaller differences are ignored: the time of the API server or hosts has whole seconds, and takes time to arrive. */
+/**
+ * Smaller differences are ignored, because the API server and hosts report whole seconds, and the report takes time to
+ * arrive.
+ */
 const TOLERANCE_MS = 5000;
 
 /** This machine's clocks. `now` is corrected if the clock of the API server or of the hosts differs. */

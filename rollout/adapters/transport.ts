@@ -8,7 +8,7 @@ export interface Transport {
    * the stream is destroyed with one. If the stream ends or breaks in another way, the pod ended it.
    */
   connect(pod: PodAddress, port: number, timeoutMs: number): Promise<Duplex>;
-  /** What the distance adds to the deadline of a call, in milliseconds. */
+  /** The time to add to a call's deadline for network latency, in milliseconds. */
   readonly allowanceMs?: number;
   /** Closes every connection. */
   close(): Promise<void>;
@@ -20,12 +20,12 @@ export class TransportError extends Error {
   readonly kind: FailureKind = "no-answer";
 }
 
-/** The way to the cluster has failed, which says nothing about the pod. */
+/** The connection to the cluster failed, which says nothing about the pod. */
 export class LineError extends TransportError {
   override readonly kind = "unreached";
 }
 
-/** The user lacks the right to connect to pods. */
+/** The user lacks permission to connect to pods. */
 export class ForbiddenLine extends TransportError {
   override readonly kind = "forbidden";
 }

@@ -7,11 +7,12 @@ import { join } from "node:path";
 import type { Duplex } from "node:stream";
 
 /**
- * A Unix socket that forwards to somewhere else, for clients that insist on dialling. It carries one connection,
- * and then stops listening: a killed process leaves no file. On Windows it is a named pipe, to which only its owner can write.
+ * A Unix socket that forwards to another connection, for clients that insist on dialing an address. It carries one
+ * connection and then stops listening, so that a killed process leaves no file behind. On Windows it is a named pipe
+ * that only its owner can write to.
  *
- * The socket is in a folder that only this user can enter. Every user of the machine could use a port on 127.0.0.1, and
- * reach a cluster without TLS through it.
+ * The socket is in a directory that only this user can enter. A port on 127.0.0.1 would let every user of the machine
+ * reach a cluster that has no TLS.
  */
 export class Tunnel {
   readonly path: string;
@@ -24,7 +25,7 @@ export class Tunnel {
 
   /** @param open Opens a connection to the far end. */
   static async listen(open: () => Promise<Duplex>): Promise<Tunnel> {
-    // mkdtemp creates the folder with mode 0700.
+    // mkdtemp creates the directory with mode 0700.
     const tunnel = new Tunnel(open, await mkdtemp(join(tmpdir(), "pulumi-etcd-")));
     await new Promise<void>((resolve, reject) => {
       tunnel.#server.once("error", reject);
@@ -65,13 +66,13 @@ export class Tunnel {
 
   async #carry(socket: Socket): Promise<void> {
     socket.on("error", () => {});
-    // Calls have timers of their own, so a kept connection need not keep the process alive.
+    // Calls have their own timers, so an idle connection need not keep the process alive.
     this.#track(socket.unref());
     this.#stopListening();
     let far: Duplex;
     try {
       far = this.#track(await this.#open());
-      // The stream emits no event for an error from before this line.
+      // The stream emits no event for an error that occurred before this point.
       if (far.destroyed) throw far.errored ?? new Error("the connection was closed");
     } catch (error) {
       this.#farError = error as Error;

@@ -1,4 +1,4 @@
-/** Waits for a promise at most `ms` milliseconds, then rejects with the error of `late`. It does not stop the work. */
+/** Waits up to `ms` milliseconds for a promise, then rejects with the error from `late`. Does not cancel the work. */
 export async function within<T>(ms: number, promise: Promise<T>, late: () => Error): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<never>((_, reject) => {

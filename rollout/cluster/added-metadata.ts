@@ -2,10 +2,13 @@ import type { AddedMetadata } from "../../config";
 import type { KubePort } from "../ports";
 import type { MarkedObject } from "./instances";
 
-/** With a manager of their own they survive every write of the data, and the time of that write still tells a certificate's age. */
+/**
+ * A dedicated field manager keeps the user's labels and annotations when the data is written. It also leaves the
+ * timestamp of that write unchanged, which gives a certificate's age.
+ */
 const METADATA_MANAGER = "pulumi-etcd-metadata";
 
-/** Sets the user's labels and annotations on an existing object. The API server removes those that are no longer named. */
+/** Sets the user's labels and annotations on an existing object. The API server removes any that are no longer listed. */
 export async function writeAddedMetadata(
   kube: KubePort,
   { kind, namespace, name }: MarkedObject,

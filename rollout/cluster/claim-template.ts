@@ -14,8 +14,8 @@ function claimTemplate({ object }: LiveWorkload): ClaimTemplate | undefined {
 }
 
 /**
- * The volumes that Kubernetes makes for new members; undefined on hosts. They are those of the first spec: Kubernetes does not
- * change them in a workload.
+ * The storage that Kubernetes provisions for new members, or undefined on hosts. It comes from the first spec, because
+ * a workload's volume claim templates are immutable.
  */
 export function templateStorage(workload: LiveWorkload): EtcdSpec["storage"] | undefined {
   const template = claimTemplate(workload);
@@ -24,23 +24,23 @@ export function templateStorage(workload: LiveWorkload): EtcdSpec["storage"] | u
   return { size: resources.requests.storage, ...(className !== undefined && { className }) };
 }
 
-/** The spec with the volumes that are in the workload. */
+/** The spec with the storage settings of the live workload. */
 export function withTemplateStorage(spec: EtcdSpec, workload: LiveWorkload | undefined): EtcdSpec {
   const storage = workload && templateStorage(workload);
   return storage ? withClaimTemplate({ ...spec, storage }, recordedClaimMetadata(workload.object)) : spec;
 }
 
-/** The spec, such that its claim template is rendered with these labels and annotations. */
+/** A spec whose volume claim template is rendered with these labels and annotations. */
 export function withClaimTemplate(spec: EtcdSpec, claimTemplate: AddedMetadata): EtcdSpec {
   return isDeepStrictEqual(claimTemplateMetadata(spec), claimTemplate) ? spec : { ...spec, claimTemplate };
 }
 
-/** Whether the controller would make claims with another `commonMetadata` than the config has now. */
+/** Whether the controller would create PVCs with a `commonMetadata` that differs from the current config. */
 export function hasOutdatedClaimMetadata({ object }: LiveWorkload, { commonMetadata, claims }: EtcdSpec): boolean {
   return !isDeepStrictEqual(recordedClaimMetadata(object), claimTemplateMetadata({ commonMetadata, claims }));
 }
 
-/** A PersistentVolumeClaim as the workload's controller would make it, but with another StorageClass and size. */
+/** A PVC as the workload's controller would create it, but with a different StorageClass and size. */
 export function claimFromTemplate(
   workload: LiveWorkload,
   name: string,
@@ -48,7 +48,7 @@ export function claimFromTemplate(
 ): KubeObject {
   const { metadata, spec } = claimTemplate(workload)!;
   const { selector } = workload.object.spec as { selector: { matchLabels: Record<string, string> } };
-  // The port adds the present `commonMetadata`.
+  // Drop the template's original `commonMetadata`. The port adds the current one.
   const { labels: first = {} } = recordedClaimMetadata(workload.object);
   const others = Object.entries(metadata.labels ?? {}).filter(([key]) => !Object.hasOwn(first, key));
   const labels = { ...Object.fromEntries(others), ...selector.matchLabels };

@@ -47,9 +47,9 @@ export class Cluster<P extends Ports = Ports> {
     readonly spec: EtcdSpec,
     /** TLS settings with which the running members were rendered. They name the Secrets that the members mount. */
     readonly tls: MemberTls | undefined = spec.tls,
-    /** CAs that calls to the members trust, PEM. Absent: those of the cluster's trust bundle. */
+    /** The CAs to trust when calling the members, as PEM. Defaults to the cluster's trust bundle. */
     private readonly bundle?: string,
-    /** Alarms that the update ends later, and that do not fail the health check. */
+    /** Alarms that the update will disarm later, and that therefore do not fail the health check. */
     readonly tolerated: string[] = [],
   ) {
     this.platform = platformOf(ports, spec);
@@ -64,18 +64,18 @@ export class Cluster<P extends Ports = Ports> {
     return new Cluster(this.ports, this.spec, this.tls, this.bundle, alarms);
   }
 
-  /** The same cluster, with the volumes and the TLS settings that are in its workload. */
+  /** The same cluster, with the storage and TLS settings of its live workload. */
   asRenderedIn(workload: LiveWorkload | undefined): Cluster<P> {
     const spec = withTemplateStorage(this.spec, workload);
     return new Cluster(this.ports, spec, workload && tlsOf(workload), undefined, this.tolerated);
   }
 
-  /** The same members with another spec. */
+  /** The same members with a different spec. */
   withSpec(spec: EtcdSpec): Cluster<P> {
     return new Cluster(this.ports, spec, this.tls, this.bundle, this.tolerated);
   }
 
-  /** The same cluster with another number of members. */
+  /** The same cluster with a different number of members. */
   ofSize(replicas: number): Cluster<P> {
     if (replicas === this.spec.replicas) return this;
     const cluster = this.withSpec({ ...this.spec, replicas });
@@ -84,7 +84,7 @@ export class Cluster<P extends Ports = Ports> {
     return cluster;
   }
 
-  /** As `waitFor`. The default deadline is that of one step of an update. `what`: such as `etcd-1 to be ready`. */
+  /** Like `waitFor`. The deadline defaults to the step timeout. Example for `what`: `etcd-1 to be ready`. */
   wait<T>(
     code: FailureCode,
     what: string,
@@ -96,12 +96,12 @@ export class Cluster<P extends Ports = Ports> {
     return waitFor({ clock: this.ports.clock, deadlineMs, code, what, show, ...options }, look);
   }
 
-  /** Repeats a call that does no harm twice, until it succeeds. */
+  /** Retries an idempotent call until it succeeds. */
   retry<T>(what: string, call: () => Promise<T>): Promise<T> {
     return this.wait("ETCD_NO_ANSWER", what, async () => ({ done: await call() }));
   }
 
-  /** Repeats a read while the API server is not reached. For updates: a preview fails instead. */
+  /** Retries a read while the API server is unreachable. Only for updates: a preview fails instead. */
   despiteOutage<T>(read: () => Promise<T>): Promise<T> {
     return this.wait("ETCD_KUBE_UNREACHABLE", "the API server", async () => ({ done: await read() }), {
       only: "unreached",
@@ -113,8 +113,8 @@ export class Cluster<P extends Ports = Ports> {
   }
 
   /**
-   * The members' pods. While `replicas` is being changed, the workload also has the pod of a member that is being added,
-   * or that has left.
+   * The members' pods. During a change of `replicas`, the workload also has the pod of a member that is joining or has
+   * left, which this method omits.
    */
   async pods(): Promise<LivePod[]> {
     return (await this.allPods()).filter(({ ordinal }) => ordinal < this.spec.replicas);
@@ -124,7 +124,7 @@ export class Cluster<P extends Ports = Ports> {
     return this.platform.members.pods(this.spec);
   }
 
-  /** Pods of the StatefulSet of `migrate`, until its members have left the cluster. */
+  /** The pods of the StatefulSet named in `migrate`, until its members have left the cluster. */
   async oldPods(): Promise<LivePod[]> {
     if (!this.spec.migrate || !isOnKubernetes(this)) return [];
     const workload = await this.workload();
@@ -136,12 +136,12 @@ export class Cluster<P extends Ports = Ports> {
     return this.platform.object(apiVersion, kind, name);
   }
 
-  /** The certificate and key in a Secret of the cluster's namespace, or in a folder of the hosts. */
+  /** The certificate and key from a Secret in the cluster's namespace, or from a directory on the hosts. */
   secret(name: string): Promise<SecretMaterial | undefined> {
     return this.platform.certificates.leaf(this.spec, name);
   }
 
-  /** As `secret`, for one member. Only hosts can differ. */
+  /** Like `secret`, for one member. The result can differ between members only on hosts. */
   secretOf({ name: member }: Pick<LivePod, "name">, name: string): Promise<SecretMaterial | undefined> {
     if (!isOnHosts(this)) return this.secret(name);
     const others = this.spec.hosts!.members.map((host) => host.name).filter((host) => host !== member);
@@ -162,7 +162,7 @@ export class Cluster<P extends Ports = Ports> {
     };
   }
 
-  /** Whether calls to the members have a user with a password. */
+  /** Whether calls to the members authenticate with a user and password. */
   get signsIn(): boolean {
     return this.spec.auth !== undefined || (isOnHosts(this) && this.ports.root !== undefined);
   }
@@ -172,7 +172,7 @@ export class Cluster<P extends Ports = Ports> {
     if (isOnKubernetes(this)) this.user ??= readUser(this.ports, this.spec.namespace, auth!);
     return this.user?.catch((error: Error) => {
       this.user = undefined;
-      // No member can be asked then. The check of `auth` makes a refusal of it.
+      // Without the user, no member can be queried. The `auth` check reports this as a `Refusal`.
       throw error instanceof Refusal ? new Failure("no-answer", error.message, { code: "ETCD_AUTH_FAILED" }) : error;
     });
   }
@@ -186,12 +186,12 @@ export class Cluster<P extends Ports = Ports> {
     });
   }
 
-  /** Begins to read the credentials, which saves a round trip if the members turn out to need them. */
+  /** Starts reading the credentials, which saves a round trip if the members turn out to need them. */
   prefetchCredentials(): void {
     if (this.tls && isOnKubernetes(this)) void early(this.loadCredentials());
   }
 
-  /** This cluster, or `other` if that has begun to read the same credentials. */
+  /** This cluster, or `other` if it has already started reading the same credentials. */
   orPrefetched(other: Cluster<P>): Cluster<P> {
     const isSame = this.bundle === other.bundle && secretsShown(this.tls).join() === secretsShown(other.tls).join();
     return isSame && other.credentials ? other : this;
@@ -237,7 +237,7 @@ export class Cluster<P extends Ports = Ports> {
     return this.ports.etcd.publicStatus(this.podAddress(pod), CALL_DEADLINE_MS);
   }
 
-  /** The leaf certificate that a member serves on a port, PEM. `shown`: the credentials that the call shows. */
+  /** The certificate that a member serves on a port, as PEM. `shown`: the client credentials to present. */
   servedCertificate(pod: LivePod, port: number, shown: ClientCredentials | undefined): Promise<string> {
     return this.ports.etcd.servedCertificate(this.podAddress(pod), port, shown, CALL_DEADLINE_MS);
   }
@@ -251,8 +251,8 @@ export class Cluster<P extends Ports = Ports> {
   }
 
   /**
-   * Asks the ready members one after the other until one answers. Throws the last error if none does. Until the first
-   * member of a new cluster has joined the etcd of another StatefulSet, only the members there answer.
+   * Queries the ready members one at a time until one responds. Throws the last error if none does. In a migration,
+   * only the old StatefulSet's members respond until the first new member has joined.
    */
   async askAny<T>(pods: LivePod[], ask: (address: MemberAddress) => Promise<T>): Promise<T> {
     let last: unknown;
@@ -269,7 +269,7 @@ export class Cluster<P extends Ports = Ports> {
   }
 }
 
-/** A cluster with what only Kubernetes has. */
+/** A cluster with access to the Kubernetes-only features. */
 export type KubeCluster = Cluster<KubePorts>;
 
 export function isOnKubernetes(cluster: Cluster): cluster is KubeCluster {
@@ -283,8 +283,8 @@ export function isOnHosts(cluster: Cluster): cluster is HostsCluster {
 }
 
 /**
- * Members on a bridge serve http and https on the client port. http is used, because it needs no credentials that could
- * be missing.
+ * Members on the `bridge` stage serve both http and https on the client port. Use http, because it needs no credentials
+ * that could be missing.
  */
 function clientScheme(stage: Stage | undefined): Scheme {
   return stage?.client === "tls" ? "https" : "http";

@@ -2,22 +2,22 @@ import { chosenFlags, type EtcdSpec } from "../../config";
 import { expected, type LivePod, type Member, type MemberAddress, type MemberStatus, tolerate } from "../ports";
 import { CALL_DEADLINE_MS, type Cluster } from "./cluster";
 
-/** The alarm that members have different data. Whichever member it names, all refuse clients and no pod is ready. */
+/** Raised when members have different data. Whichever member it names, all members refuse clients and no pod is ready. */
 export const CORRUPT = "CORRUPT";
 
-/** A cluster with a quorum and that alarm. */
+/** A cluster that has a quorum and an active `CORRUPT` alarm. */
 export interface Corruption {
   members: Member[];
   leader: string | undefined;
   /** IDs that the alarm names; `0` if etcd cannot tell. */
   blamed: string[];
-  /** Name of the damaged member, if it is certain and all others run. */
+  /** The name of the damaged member, if it is known for certain and all other members are running. */
   damaged: string | undefined;
   /** A member that answers. */
   address: MemberAddress;
 }
 
-/** Asks the pods although they are not ready. Undefined without the alarm, or without a quorum. */
+/** Queries the pods even though they are not ready. Undefined if there is no `CORRUPT` alarm, or no quorum. */
 export async function readCorruption(cluster: Cluster, pods: LivePod[]): Promise<Corruption | undefined> {
   if (pods.some(({ ready }) => ready)) return undefined;
   const publicStatus = await Promise.all(pods.map((pod) => cluster.publicStatus(pod).catch(tolerate("no-answer"))));
@@ -43,14 +43,17 @@ export function blamedIn(alarms: MemberStatus["alarms"]): string[] {
   return alarms.filter(({ name }) => name === CORRUPT).map(({ member }) => member);
 }
 
-/** The periodic check, and every check of 3.5, blames a member that differs from the leader, even if the leader is damaged. */
+/**
+ * The periodic check, and every check in etcd 3.5, blames the member that differs from the leader, even if the leader
+ * is the damaged one.
+ */
 function blamesByMajority(spec: EtcdSpec, version: string): boolean {
   return (
     !version.startsWith("3.5.") && !Object.keys(chosenFlags(spec)).some((flag) => flag.endsWith("corrupt-check-time"))
   );
 }
 
-/** What has happened, and the way out that keeps the good copies. */
+/** Explains what happened, and how to recover without losing the good copies. */
 export function corruptionText({ members, blamed, damaged }: Corruption): string {
   const names = members.filter(({ id }) => blamed.includes(id)).map(({ name }) => name);
   const raised = `alarm ${CORRUPT} is raised${names.length > 0 ? ` for ${names.join(", ")}` : ""}, so all members refuse clients`;

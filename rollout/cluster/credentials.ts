@@ -6,7 +6,7 @@ import { platformPorts } from "./platform-ports";
 import { type NamedCluster, readBundle, readDeletedBundle } from "./trust-bundle";
 
 /**
- * Reads the credentials for calls to the members. `trusted`: CAs to trust, PEM; absent: those of the cluster's trust
+ * Reads the credentials for calls to the members. `trusted`: the CAs to trust, as PEM. Defaults to the cluster's trust
  * bundle.
  */
 export async function readCredentials(
@@ -43,17 +43,17 @@ export async function readCredentials(
   return { caBundle, certificate: material.certificate, key: material.key };
 }
 
-/** The Secrets whose certificates a call may show, the best first. */
+/** The Secrets whose certificates a call may present, in order of preference. */
 export function secretsShown(tls: MemberTls | undefined): string[] {
   return (["client", "peer", "server"] as const).flatMap((alias) => certificateOf(tls, alias)?.secretName ?? []);
 }
 
-/** The extended key usages for clients, and for everything. */
+/** The clientAuth and anyExtendedKeyUsage object identifiers. */
 const CLIENT_USAGES = ["1.3.6.1.5.5.7.3.2", "2.5.29.37.0"];
 
 /**
- * The client certificate. If it is missing, has expired, or its CA is no longer trusted, a certificate of the members
- * is used: members accept that from clients, too.
+ * The client certificate. If it is missing or expired, or its CA is no longer trusted, falls back to one of the
+ * members' own certificates, which members also accept from clients.
  */
 function usableMaterial(
   { ports }: NamedCluster,

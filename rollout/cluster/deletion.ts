@@ -13,8 +13,8 @@ export function isBeingDeleted({ object }: LiveWorkload): boolean {
 }
 
 /**
- * Reads the workload. If it is being deleted, waits until it is gone: a change that is applied to it now would be
- * deleted with it. Throws `Refusal` if the deletion does not end.
+ * Reads the workload. If it is being deleted, waits until it is gone, because any change applied to it would be deleted
+ * with it. Throws `Refusal` if the deletion does not finish.
  */
 export async function readWorkload(cluster: Cluster): Promise<LiveWorkload | undefined> {
   const first = await cluster.workload();

@@ -3,13 +3,13 @@ import { finalStage, quote } from "../../manifests";
 import type { EtcdUser, KubePorts } from "../ports";
 import { Refusal } from "./refusal";
 
-/** The name of etcd's own administrator, and of its role. etcd does not turn authentication on without them. */
+/** The name of etcd's administrator user and of its role. etcd cannot enable authentication without them. */
 export const ROOT = "root";
 
 /** Config path of the user's Secret. */
 export const AUTH_PATH = "etcd:auth.secretName";
 
-/** Command that creates such a Secret. */
+/** The command that creates a user's Secret. */
 export function makeSecret(namespace: string, name = "NAME", user = ROOT): string {
   return `\`kubectl -n ${namespace} create secret generic ${name} --type=kubernetes.io/basic-auth --from-literal=username=${quote(user)} --from-literal=password=PASSWORD\``;
 }
@@ -68,7 +68,7 @@ function decode(base64: string): string {
   return Buffer.from(base64, "base64").toString();
 }
 
-/** Whether clients show a certificate during and after the walk. */
+/** Whether clients present a certificate during and after the rolling restarts. */
 export function showsCertificates(spec: EtcdSpec): boolean {
   return finalStage(spec).client === "tls" && spec.tls?.client.auth === "required";
 }

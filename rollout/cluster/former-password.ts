@@ -3,8 +3,8 @@ import { CALL_DEADLINE_MS, type Cluster } from "./cluster";
 import { ROOT } from "./etcd-user";
 
 /**
- * Whether etcd still has the former password of the update's own user. The update changes it after everything else.
- * `pods`: members of which one answers.
+ * Whether etcd still has the previous password of the update's own user. The update changes that password last. `pods`:
+ * the members to query, of which one must respond.
  */
 export async function hasFormerPassword(cluster: Cluster, pods: LivePod[]): Promise<boolean> {
   if (!cluster.spec.auth) return false;

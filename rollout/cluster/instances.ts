@@ -1,13 +1,10 @@
 import { randomUUID } from "node:crypto";
 import type { KubePorts } from "../ports";
 
-/** Annotation of an object: the instance of the Pulumi resource that manages it. */
+/** Annotation that records which instance of a Pulumi resource manages the object. */
 const INSTANCE = "pulumi-etcd/instance";
 
-/**
- * The annotation needs its own field manager. Every other apply of the object would remove it, because it does not name
- * it.
- */
+/** The annotation needs its own field manager. Otherwise any other apply of the object would remove it by omitting it. */
 const INSTANCE_MANAGER = "pulumi-etcd-instance";
 
 /** An object that a Pulumi resource manages. */
@@ -31,15 +28,15 @@ export async function markInstance(
   return instance;
 }
 
-/** The instance that manages an object now, by the object's annotations. */
+/** The instance that currently manages an object, according to its annotations. */
 export function instanceOf(annotations: Record<string, string>): { instance?: string } {
   const instance = annotations[INSTANCE];
   return instance === undefined ? {} : { instance };
 }
 
 /**
- * Whether another instance manages the object now. An object without a mark, as earlier releases left it, belongs to no
- * other instance.
+ * Whether another instance currently manages the object. False for an unmarked object, such as one created by an older
+ * release.
  */
 export async function belongsToOtherInstance(
   { kube }: KubePorts,

@@ -5,20 +5,20 @@ import type { Condition, ConditionType, Ports, WorkloadEvent, WorkloadPlace } fr
 /** The restart of one member. */
 export interface RestartRecord {
   member: string;
-  /** The rolling restart, in the words of the steps, such as `pass 1/2`. */
+  /** The recorded label of the rolling restart, such as `pass 1/2`. */
   pass: string;
   /** Time from the eviction until the cluster was healthy again, in milliseconds. */
   durationMs: number;
   wasLeader: boolean;
 }
 
-/** A finished step, and its time. */
+/** A finished step and its timing. */
 export interface TimedStep {
   step: string;
-  /** The end of the step before, RFC 3339. */
+  /** When the previous step ended, in RFC 3339 format. */
   startedAt: string;
   durationMs: number;
-  /** The rolling restart that the step belongs to, such as `pass 1/2`. Absent in records of earlier releases. */
+  /** The rolling restart that the step belongs to, such as `pass 1/2`. Absent in records from older releases. */
   pass?: string;
   /** Present if the step was a restart. */
   restart?: RestartRecord;
@@ -26,16 +26,16 @@ export interface TimedStep {
   result?: string;
 }
 
-/** When an update did what. */
+/** The timing of an update's steps and leader changes. */
 export interface Timeline {
   steps: TimedStep[];
-  /** Every leader that the update has seen, and since when, RFC 3339. */
+  /** Every leader that the update saw, and since when (RFC 3339). */
   leaders: { member: string; since: string }[];
 }
 
-/** The record of an update, as it is in a resource's outputs. */
+/** The record of an update, as it appears in a resource's outputs. */
 export interface UpdateRecord {
-  /** The steps, in the words of the plan. */
+  /** The steps, as `recordedText` formats them. */
   steps: string[];
   conditions: Condition[];
   restarts: RestartRecord[];
@@ -44,15 +44,15 @@ export interface UpdateRecord {
 }
 
 /**
- * Keeps the record of one update, and reports every finished step to the user. For people who only see the cluster, it
- * writes the main ones as Events of the workload.
+ * Keeps the record of one update, and reports every finished step to the user. Also writes the main steps as Events on
+ * the workload, for people who only see the cluster.
  */
 export class Journal {
   private readonly steps: string[] = [];
   private readonly conditions: Condition[] = [];
   private readonly restarts: RestartRecord[] = [];
   private readonly timeline: Timeline = { steps: [], leaders: [] };
-  /** The rolling restarts that this half has begun. */
+  /** The rolling restarts that this half of the update has started. */
   private readonly begun: RollingRestart[] = [];
   private readonly started: number;
   /** When the last step ended. */
@@ -83,7 +83,7 @@ export class Journal {
     if (restart || result) this.tell(restart ? "MemberRestarted" : "MemberDefragmented", `${step}: ${detail}`);
   }
 
-  /** Shows the user that a step has begun. That is not recorded. */
+  /** Shows the user that a step has started, without recording it. */
   begin(step: PlanStep): void {
     this.ports.report.begin?.({ step });
   }
@@ -140,7 +140,7 @@ export class Journal {
     else this.conditions[index] = entry;
   }
 
-  /** The record of both halves. */
+  /** The combined record of both halves of the update. */
   record(): UpdateRecord {
     const { steps, conditions, restarts, timeline, earlier, ports } = this;
     const [first] = earlier?.timeline.steps ?? [];

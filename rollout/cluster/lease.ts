@@ -15,9 +15,9 @@ interface LeaseObject extends KubeObject {
 }
 
 /**
- * Runs `body` while no other update changes this cluster. A Lease (`coordination.k8s.io/v1`) names the update that may
- * change it. If another update is running, waits for its end, for at most `rollout.lockTimeout`. The calls of `body`
- * renew the Lease. If another holder has taken the Lease over, these calls throw an error and change nothing.
+ * Runs `body` while no other update can change this cluster. A Lease (`coordination.k8s.io/v1`) names the update that
+ * may change it. If another update is running, waits up to `rollout.lockTimeout` for it to finish. Port calls made by
+ * `body` renew the Lease. If another holder has taken the Lease, those calls throw and change nothing.
  */
 export async function withLease<T, P extends Ports>(
   ports: P,
@@ -36,8 +36,8 @@ export async function withLease<T, P extends Ports>(
 }
 
 /**
- * The holder of a Lease that has not expired; undefined if there is none, or if the Lease cannot be read. It does not wait for a
- * renewal, so it is good only for a warning.
+ * The holder of an unexpired Lease. Undefined if there is none, or if the Lease cannot be read. This does not wait for
+ * a renewal, so it is only reliable enough for a warning.
  */
 export async function runningUpdate(ports: Ports, cluster: Named): Promise<string | undefined> {
   const live = await platformPorts(ports)
@@ -51,7 +51,7 @@ export async function runningUpdate(ports: Ports, cluster: Named): Promise<strin
 class Lease {
   private renewed = { at: Number.NEGATIVE_INFINITY, wall: 0 };
   private holding: Promise<void> | undefined;
-  /** As the last write has left it. */
+  /** The Lease as of the last write. */
   private written: LeaseObject | undefined;
 
   constructor(
@@ -60,12 +60,12 @@ class Lease {
     private readonly holder: string,
   ) {}
 
-  /** As client-go does: a holder is alive if it renews the Lease. The clocks of two machines are never compared. */
+  /** As in client-go, a holder is alive as long as it renews the Lease. The clocks of two machines are never compared. */
   async acquire(): Promise<void> {
     const { clock } = this.ports;
     let seen = { renewTime: "", at: clock.monotonic() };
     const { stepTimeoutSeconds, lockTimeoutSeconds = stepTimeoutSeconds } = this.target.rollout;
-    // A shorter deadline would end before a dead holder can be recognized.
+    // A shorter deadline would pass before a dead holder could be detected.
     const deadlineMs = Math.max(lockTimeoutSeconds, 2 * DURATION_SECONDS) * 1000;
     const wait = { clock, deadlineMs, intervalMs: 1000, what: "the other update of this cluster to end" };
     await waitFor({ ...wait, code: "ETCD_UPDATE_LOCKED" }, async () => {
@@ -80,8 +80,8 @@ class Lease {
   }
 
   /**
-   * Runs before every change: this update must still hold the Lease. Calls at the same time share one renewal, because
-   * two renewals at the same time would conflict.
+   * Runs before every change, to check that this update still holds the Lease. Concurrent calls share one renewal,
+   * because concurrent renewals would conflict.
    */
   hold(): Promise<void> {
     this.holding ??= this.renew().finally(() => {
@@ -96,8 +96,8 @@ class Lease {
       expected(error, ...ANY_FAILURE);
       await this.write(await this.readOwn());
     };
-    // The first write fails if anybody has changed the Lease, which includes this update's annotations. If the answer to
-    // a write is lost, the repeated write fails with a conflict, although nobody else has written.
+    // The first write fails if the Lease has changed, even if only through this update's own annotations. If the
+    // response to a write is lost, the retry also fails with a conflict, although nobody else has written.
     if (this.written?.metadata.resourceVersion) await this.write(this.written).catch(again).catch(again);
     else await this.write(await this.readOwn()).catch(again);
   }
@@ -126,7 +126,7 @@ class Lease {
     return elapsed >= RENEW_AFTER_MS || Math.abs(clock.machine() - this.renewed.wall) >= RENEW_AFTER_MS;
   }
 
-  /** A failure is ignored: it costs the next update some seconds, but must not fail this one. */
+  /** Failures are ignored: they delay the next update by a few seconds, but must not fail this one. */
   async release(): Promise<void> {
     try {
       const live = await this.read();
@@ -166,7 +166,7 @@ function guard<P extends Ports>(ports: P, lease: Lease): P {
   return { ...ports, ...Object.fromEntries(all) };
 }
 
-/** These renew the Lease, but need not wait for that before they ask. */
+/** These reads renew the Lease, but can run concurrently with the renewal. */
 const POLLED_READS: readonly PropertyKey[] = ["get", "list", "pods", "workload", "read", "leafOnAll"];
 
 /** The methods run on the original object, because they use its private fields. */

@@ -2,7 +2,7 @@ import { ANY_FAILURE, tolerate } from "../ports";
 import type { Cluster } from "./cluster";
 import { early } from "./wait";
 
-/** Waits for a call that can take minutes, and renews the Lease meanwhile. `doing`: what the user sees. */
+/** Waits for a call that can take minutes, and keeps renewing the Lease. `doing`: the progress text for the user. */
 export async function untilAnswered<T>(cluster: Cluster, call: Promise<T>, doing?: string): Promise<T> {
   const { clock, report } = cluster.ports;
   const start = clock.monotonic();

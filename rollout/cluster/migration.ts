@@ -2,24 +2,24 @@ import type { EtcdSpec } from "../../config";
 import { CLIENT_STAGE, finalStage, PEER_STAGE } from "../../manifests";
 import type { KubePort, LivePod, LiveWorkload, Member } from "../ports";
 
-/** Annotation of the workload: the StatefulSet of `migrate` whose members have left the cluster. */
+/** Workload annotation that names the StatefulSet in `migrate`, once its members have left the cluster. */
 const MIGRATED = "pulumi-etcd/migrated";
 
-/** What belongs to the migration needs its own field manager: every other apply of the workload would remove it. */
+/** The migration's fields need their own field manager. Otherwise any other apply of the workload would remove them. */
 export const MIGRATION_MANAGER = "pulumi-etcd-migration";
 
-/** The spec as the Kubernetes port reads the other StatefulSet by it. */
+/** A spec that makes the Kubernetes port read the old StatefulSet. */
 function oldSpec(spec: EtcdSpec): EtcdSpec | undefined {
   return spec.migrate && { ...spec, name: spec.migrate.statefulSet, workload: { kind: "StatefulSet" } };
 }
 
-/** The StatefulSet whose etcd the cluster takes over; undefined if it is gone, or if there is none. */
+/** The StatefulSet that the cluster migrates from. Undefined if it is gone, or if there is no migration. */
 export async function oldWorkload(kube: KubePort, spec: EtcdSpec): Promise<LiveWorkload | undefined> {
   const old = oldSpec(spec);
   return old && kube.workload(old);
 }
 
-/** Its pods. Their members speak as the new ones do: otherwise these could not join them. */
+/** The old StatefulSet's pods. They must use the same schemes as the new members, which could not join them otherwise. */
 export async function oldPods(kube: KubePort, spec: EtcdSpec): Promise<LivePod[]> {
   const old = oldSpec(spec);
   const workload = old && (await kube.workload(old));
@@ -34,7 +34,7 @@ export async function oldPods(kube: KubePort, spec: EtcdSpec): Promise<LivePod[]
   }));
 }
 
-/** The member list, with the old members under the names of their pods. Not everybody names a member after its pod. */
+/** The member list, with each old member renamed after its pod. Not every installation names members after their pods. */
 export function withPodNames(members: Member[], old: LivePod[]): Member[] {
   return members.map((member) => {
     const hosts = member.peerUrls.map((url) => new URL(url).hostname.split(".")[0]);
@@ -43,7 +43,7 @@ export function withPodNames(members: Member[], old: LivePod[]): Member[] {
   });
 }
 
-/** Whether the members of the other StatefulSet have left. From then on, it has nothing to do with this cluster. */
+/** Whether the old StatefulSet's members have left. From then on, that StatefulSet is unrelated to this cluster. */
 export function isMigrated({ annotations }: Pick<LiveWorkload, "annotations">, { migrate }: EtcdSpec): boolean {
   return migrate === undefined || annotations[MIGRATED] === migrate.statefulSet;
 }

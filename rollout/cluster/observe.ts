@@ -11,10 +11,10 @@ import { early } from "./wait";
 
 /** The state of the cluster that decisions are based on, read at one moment. */
 export interface Observation<P extends Ports = Ports> {
-  /** Its spec has the present number of members, and the volumes that are in the workload. */
+  /** Its spec has the current number of members, and the storage settings of the live workload. */
   cluster: Cluster<P>;
   workload?: LiveWorkload;
-  /** Present if its template is not what applying it would give, although it has the same hash. */
+  /** Set if the workload's template differs from what an apply would produce, although the hash matches. */
   editedBy?: "somebody" | "admission" | "account" | undefined;
   /** The minor release of Kubernetes; absent on hosts. */
   release?: number | undefined;
@@ -23,19 +23,22 @@ export interface Observation<P extends Ports = Ports> {
   pods: LivePod[];
   /** Member list; absent if no member answered. */
   members?: Member[];
-  /** Name of the member that leads; absent if no member answered. */
+  /** The leader's name. Absent if no member answered. */
   leader?: string;
   /** Why no member answered. */
   silence?: string;
-  /** IDs that the alarm CORRUPT names, if that is why. */
+  /** The IDs that the `CORRUPT` alarm names, if that alarm is the reason for `silence`. */
   blamed?: string[];
-  /** Name of the member that has caused that alarm, if it is certain. */
+  /** The name of the member that caused the `CORRUPT` alarm, if known for certain. */
   damaged?: string | undefined;
-  /** The alarms of a cluster that answers; absent if there are none. */
+  /** The active alarms, if the cluster answers and has any. */
   alarms?: string[];
   /** TLS settings with which the running members were rendered; absent on a cluster without TLS. */
   liveTls?: MemberTls;
-  /** TLS settings of the last update that succeeded, from the stack's state. Their Secrets stay until the next one does. */
+  /**
+   * The TLS settings of the last successful update, from the stack's state. Their Secrets are kept until the next
+   * update succeeds.
+   */
   lastTls?: MemberTls;
 }
 
@@ -46,8 +49,8 @@ export function hasKubernetes(observation: Observation): observation is KubeObse
 }
 
 /**
- * Reads the state of the cluster. If no member answers, the observation says so; if the API server does not answer,
- * this throws.
+ * Reads the state of the cluster. If no member answers, the observation records that. Throws if the API server does not
+ * answer.
  */
 export async function observe<P extends Ports>(asked: Cluster<P>): Promise<Observation<P>> {
   const listed = early(asked.allPods());
@@ -90,7 +93,7 @@ async function askMembers(cluster: Cluster, workload: LiveWorkload, pods: LivePo
   }
 }
 
-/** The members count as answering only for the replacement of the damaged one: nothing else ends the alarm. */
+/** The members count as answering only when the damaged one is being replaced, because nothing else ends the alarm. */
 function duringAlarm({ spec }: Cluster, workload: LiveWorkload, corruption: Corruption): Answer {
   const { members, leader, blamed, damaged } = corruption;
   const isAsked = damaged === withoutToken(spec.rollout.replace ?? "");
@@ -98,15 +101,15 @@ function duringAlarm({ spec }: Cluster, workload: LiveWorkload, corruption: Corr
   return { silence: corruptionText(corruption), blamed, damaged, ...((isAsked || isBegun) && { members, leader }) };
 }
 
-/** The good members can be asked, and their pods are ready as soon as the replacement has ended the alarm. */
+/** Treat the undamaged members as ready: they can be queried, and become ready once the replacement disarms the alarm. */
 function despiteAlarm(pod: LivePod, { members = [], blamed }: Answer): LivePod {
   const isGood = blamed && members.some(({ id, name }) => name === pod.name && !blamed.includes(id));
   return isGood ? { ...pod, ready: true } : pod;
 }
 
 /**
- * The cluster once its first member runs, alone or next to members of another StatefulSet. `stage`: the stage on which it
- * starts. `count`: if more members than the first start together.
+ * Predicts the cluster once its first member runs, alone or alongside the members of another StatefulSet. `stage`: the
+ * stage that the member starts on. `count`: the number of members that start together.
  */
 export function withFirstMember<P extends Ports>(
   observation: Observation<P>,
@@ -128,10 +131,10 @@ export function withFirstMember<P extends Ports>(
   return { ...observation, cluster: cluster.ofSize(count), size, pods, members: [...others, ...own] };
 }
 
-/** The voters that keep clients served, including those of another StatefulSet during a migration. */
+/** The number of voters that keep serving clients, including the old StatefulSet's during a migration. */
 export function votersOf({ cluster, members = [] }: Pick<Observation, "cluster" | "members">): number {
   const { replicas } = cluster.spec;
-  // The quorum of the others does not help clients of a Service that has a single pod.
+  // A quorum of old members does not help the clients of a Service that has a single pod.
   if (replicas === 1) return 1;
   return members.filter(({ isLearner }) => !isLearner).length || replicas;
 }

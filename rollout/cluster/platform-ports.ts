@@ -3,7 +3,7 @@ import { labels, SNAPSHOT_IN_USE, shutsOut } from "../../manifests";
 import type { KubePort, LedgerStore, LivePod, LockPort, MembersPort, PlatformPorts, Ports } from "../ports";
 import { certificatesOn } from "./secrets";
 
-/** Name of the Lease that names the running update of a cluster. */
+/** The name of the Lease that identifies a cluster's running update. */
 export function leaseName({ name }: Pick<EtcdSpec, "name">): string {
   return `${name}-rollout`;
 }
@@ -24,7 +24,10 @@ function membersOn(kube: KubePort): MembersPort {
   };
 }
 
-/** A new member that its peers refuse ends as one that has lost its data. The bootstrap settings tell them apart. */
+/**
+ * A new member that its peers reject exits the same way as one that lost its data. The bootstrap settings tell them
+ * apart.
+ */
 async function readPods(kube: KubePort, spec: EtcdSpec): Promise<LivePod[]> {
   const pods = await kube.pods(spec);
   if (!pods.some(({ exit }) => exit === "not-joined")) return pods;
@@ -42,7 +45,7 @@ function lockOn(kube: KubePort): LockPort {
   };
 }
 
-/** Key of the ledger's ConfigMap. Like the volumes, the ConfigMap outlives workload and stack. */
+/** The key in the ledger's ConfigMap. Like the volumes, the ConfigMap outlives the workload and the stack. */
 const LEDGER_KEY = "ledger.json";
 
 function ledgerOn(kube: KubePort): LedgerStore {

@@ -4,34 +4,34 @@ import { type VolumeWords, volumeWords } from "../plan";
 import type { HostsPorts, KubePort, KubePorts, PlatformPorts, Ports } from "../ports";
 import { platformPorts } from "./platform-ports";
 
-/** What differs between Kubernetes and hosts for the code that they share. */
+/** Hides the differences between Kubernetes and hosts from the code that serves both. */
 export interface Platform extends PlatformPorts, Pick<KubePort, "missingRights"> {
   words: Words;
   lostDataCode: FailureCode;
   /** Whether a controller starts a member that is missing. */
   recreatesMembers: boolean;
-  /** What the same program may create for the cluster, and the code of waiting for it in vain. */
+  /** Describes what the same program may create for the cluster, with the error code for when waiting for it times out. */
   prerequisites: { name: string; code: FailureCode };
   /** An object in the cluster's namespace. Hosts have none. */
   object(apiVersion: string, kind: string, name: string): Promise<KubeObject | undefined>;
   /** The minor version of Kubernetes. */
   release(): Promise<number | undefined>;
-  /** The cheapest read, whose side effect is that the Lease is renewed. */
+  /** The cheapest read, made only for its side effect of renewing the Lease. */
   keepAlive(): Promise<unknown>;
 }
 
-/** What messages call things. */
+/** The platform's terms, for messages. */
 export interface Words extends VolumeWords {
-  /** Its kind and name. */
+  /** The workload's kind and name. */
   workload: string;
   /** What runs a member. */
   pod: string;
   template: string;
-  /** Said of a member that has no process. */
+  /** Describes a member that has no process. */
   notStarted: string;
   /** Commands that show which members run. */
   overview: string;
-  /** Commands that show why one does not. */
+  /** Commands that show why a member is not running. */
   inspection: string;
   recovery: string;
   lostMajority: string;

@@ -9,7 +9,7 @@ export class Refusal extends Error {
   }
 }
 
-/** The code of any error; for a refusal, that of its first problem. */
+/** The code of any error. For a `Refusal`, the code of its first problem. */
 export function codeOf(error: unknown): FailureCode {
   if (error instanceof CodedError) return error.failureCode;
   return (error instanceof Refusal && error.problems[0]?.code) || "ETCD_UNEXPECTED";

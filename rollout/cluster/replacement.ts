@@ -1,35 +1,38 @@
 import type { EtcdSpec } from "../../config";
 import type { LiveWorkload, Ports } from "../ports";
 
-/** Annotation of the workload: the replacement of a member that an update has begun, as JSON. */
+/** Workload annotation that records a member replacement in progress, as JSON. */
 const REPLACING = "pulumi-etcd/replacing";
 
-/** The annotations need their own field manager: every other apply of the workload would remove them. */
+/** The annotations need their own field manager. Otherwise any other apply of the workload would remove them. */
 const REPLACEMENT_MANAGER = "pulumi-etcd-replacement";
 
-/** The replacement of one member. What belonged to the former member shows how far it has got. */
+/** The replacement of one member. Progress is tracked by checking which of the old member's ID and PVC still exist. */
 export interface Replacement {
   /** The value of `rollout.replace`, or the member's name if there is another reason. */
   token: string;
-  /** `class`: its volume has another StorageClass than the spec. `new`: its host has no member yet. */
+  /** `class`: the member's volume has a different StorageClass than the spec. `new`: its host has no member yet. */
   reason?: "class" | "new" | undefined;
-  /** ID of the former member; absent if it had been removed before. */
+  /** The old member's ID. Absent if the member had already been removed. */
   formerId?: string | undefined;
-  /** uid of its PersistentVolumeClaim; absent if it had none. */
+  /** The uid of the old member's PVC. Absent if it had none. */
   formerClaim?: string | undefined;
-  /** The new volume, if the update makes it: the workload's controller would make one of another StorageClass or size. */
+  /**
+   * The new volume, if the update must create it because the workload's controller would use a different StorageClass
+   * or size.
+   */
   storage?: EtcdSpec["storage"] | undefined;
-  /** uid of the new claim, if the update has made it. */
+  /** The uid of the new PVC, if the update created it. */
   claim?: string | undefined;
   /**
-   * Present as long as the member is untouched, and a probe for its new volume may exist. `dropped`: the replacement ends
-   * with the removal of the probe.
+   * Set while the member is still untouched and a probe for its new volume may exist. `dropped`: the replacement ends
+   * once the probe is removed.
    */
   proof?: "due" | "dropped" | undefined;
 }
 
 export interface ReplacementRecord {
-  /** Present from before the member is removed until the new one has a vote. */
+  /** Set from before the member is removed until the new member is promoted. */
   replacing?: Replacement | undefined;
 }
 
@@ -38,7 +41,7 @@ export function readReplacement({ annotations }: Pick<LiveWorkload, "annotations
   return replacing === undefined ? {} : { replacing: JSON.parse(replacing) as Replacement };
 }
 
-/** Writes the record. A part that is absent is removed. */
+/** Writes the record. Absent fields are removed. */
 export async function writeReplacement(
   ports: Ports,
   { object }: LiveWorkload,

@@ -4,21 +4,22 @@ import type { CertificateStore, KubePort, LeafSecret, Named } from "../ports";
 import { writeAddedMetadata } from "./added-metadata";
 
 /**
- * Annotation of a Secret that this program writes: the certificate that the Secret is for. cert-manager's own Secrets
- * have its annotation instead.
+ * Annotation on a Secret that this program writes, naming the certificate that the Secret is for. cert-manager's own
+ * Secrets have a cert-manager annotation instead.
  */
 export const MADE_FOR = "pulumi-etcd/made-for";
 
 /**
- * Annotations of a placeholder: an issuer that does not exist. cert-manager adopts a Secret without issuer if its leaf
- * fits the Certificate, and then issues nothing (`SecretIssuerAnnotationsMismatch` in its trigger policies).
+ * A placeholder's annotations name an issuer that does not exist. Without an issuer, cert-manager would adopt the
+ * Secret if its certificate matches the Certificate, and issue nothing (see `SecretIssuerAnnotationsMismatch` in its
+ * trigger policies).
  */
 const NOT_ISSUED = { "cert-manager.io/issuer-name": "none", "cert-manager.io/issuer-kind": "None" };
 
-/** A changed annotation of a pod makes the kubelet update the pod's mounts immediately, not only at its next sync. */
+/** Changing a pod annotation makes the kubelet update the pod's mounts immediately, rather than at its next sync. */
 const REFRESHED = "pulumi-etcd/secrets-refreshed";
 
-/** Leaves in Secrets with cert-manager's layout, and the trust bundle in two ConfigMaps. */
+/** Stores certificates in Secrets with cert-manager's layout, and the trust bundle in two ConfigMaps. */
 export function certificatesOn(kube: KubePort): CertificateStore {
   return {
     leaf: ({ namespace }, name) => kube.secretMaterial(namespace, name),

@@ -6,7 +6,7 @@ import { readReplacement } from "./replacement";
 
 /** How many members the cluster has. While `replicas` is being changed, this differs from the spec. */
 export interface Size {
-  /** Number of members without the one that is being added. Every check and every restart counts these. */
+  /** The number of members, excluding one that is being added. All checks and restarts use this number. */
   members: number;
   /** Number of pods that the workload runs. */
   pods: number;
@@ -20,7 +20,7 @@ export interface Joining {
   started: boolean;
 }
 
-/** Reads the size from the workload, and from the member list if a member answered. On hosts it is that of the spec. */
+/** Reads the size from the workload, and from the member list if a member answered. On hosts, uses the spec's size. */
 export async function readSize(
   ports: Ports,
   spec: EtcdSpec,
@@ -36,19 +36,19 @@ export async function readSize(
     return ordinal === undefined ? [] : [{ ...member, ordinal }];
   });
   const lastVoter = Math.max(-1, ...known.flatMap(({ isLearner, ordinal }) => (isLearner ? [] : [ordinal])));
-  // A member that is being replaced counts all the time, also while it is not in the member list.
+  // A member that is being replaced always counts, even while it is missing from the member list.
   const { replacing } = readReplacement(workload);
   const replaced = replacing && namedOrdinal(spec, replacing);
   const isNewest = ({ isLearner, ordinal }: { isLearner: boolean; ordinal: number }) =>
     isLearner && ordinal > lastVoter && ordinal !== replaced;
-  // A learner that somebody has added in the place of another member stays as it is.
+  // Leave a learner alone if somebody added it in place of an existing member.
   const bootstrap = known.some(isNewest) ? await port.bootstrap(spec) : undefined;
   const isJoining = (member: (typeof known)[number]) =>
     isNewest(member) && !settlesMember(spec, bootstrap, member.ordinal);
   const joining = known.find(isJoining);
   const listed = known.filter((member) => !isJoining(member)).map(({ ordinal }) => ordinal);
   const settled = replaced === undefined ? listed : [...listed, replaced];
-  // Until the first member has joined the etcd of another StatefulSet, all members are of that one.
+  // In a migration, all members belong to the old StatefulSet until the first new member has joined.
   const none = spec.migrate ? 0 : pods;
   return {
     members: settled.length > 0 ? Math.max(...settled) + 1 : none,
@@ -57,7 +57,7 @@ export async function readSize(
   };
 }
 
-/** The number of members if none answers: a pod may belong to a new member that has no vote yet. */
+/** The number of members if none answers. A pod may belong to a new member that has not been promoted yet. */
 function settledSize(bootstrap: Partial<Bootstrap> | undefined, spec: EtcdSpec, pods: number): number {
   const settled = Array.from({ length: pods }, (_, ordinal) => settlesMember(spec, bootstrap, ordinal));
   return settled.lastIndexOf(true) + 1 || pods;
@@ -67,8 +67,8 @@ function settledSize(bootstrap: Partial<Bootstrap> | undefined, spec: EtcdSpec, 
 export const MOST_MEMBERS = 7;
 
 /**
- * The ordinal of a member; undefined if it is none of the workload's. A member that has not started yet has no name in
- * the member list, but its URL contains the name of its pod.
+ * A member's ordinal, or undefined if it does not belong to the workload. A member that has not started yet has no name
+ * in the member list, but its URL contains the name of its pod.
  */
 export function ordinalOf(spec: EtcdSpec, { name, peerUrls }: Pick<Member, "name" | "peerUrls">): number | undefined {
   const isMember = (ordinal: number) =>

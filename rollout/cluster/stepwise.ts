@@ -5,20 +5,20 @@ import type { Cluster } from "./cluster";
 import type { Journal } from "./journal";
 import { watchingMemberProgress } from "./work";
 
-/** A change of the members that is done one step at a time. `Seen`: the members at one moment. */
+/** A membership change that is applied one step at a time. `Seen`: an observation of the members. */
 export interface StepwiseChange<Seen, Step> {
   look(): Promise<Seen>;
   /** The next step; undefined if none is left. */
   next(seen: Seen): Step | undefined;
   planStep(step: Step): PlanStep;
   conditionOf(step: Step): ConditionType;
-  /** Whether a step has had its effect. A text: it was done, and this is what is left to wait for. */
+  /** Whether a step has taken effect. A string means that the step was performed, and says what is left to wait for. */
   shows(seen: Seen, step: Step): boolean | string;
-  /** Does a step. Returns what there is to wait for; undefined if the next look should show the result. */
+  /** Performs a step. Returns what to wait for, or undefined if the next observation should show the result. */
   act(seen: Seen, step: Step): Promise<string | undefined>;
 }
 
-/** Observes the cluster, does the next step, and repeats this until no step is left. */
+/** Observes the cluster and performs the next step, until no step is left. */
 export async function carryOutSteps<Seen, Step>(
   cluster: Cluster,
   journal: Journal,
@@ -34,7 +34,7 @@ export async function carryOutSteps<Seen, Step>(
   }
 }
 
-/** Repeats a step until the cluster shows its result: an answer of etcd can be lost, and a proposal be dropped. */
+/** Retries a step until the cluster shows its result, because etcd's response can be lost or a proposal dropped. */
 async function perform<Seen, Step>(
   cluster: Cluster,
   journal: Journal,
@@ -49,7 +49,7 @@ async function perform<Seen, Step>(
     if (typeof shown === "string") return shown;
     if (shown) return { done: true };
     const next = change.next(seen);
-    // Another member leads now, or somebody else has changed the members.
+    // The leader has changed, or somebody else has changed the membership.
     if (!next || !isDeepStrictEqual(change.planStep(next), planned)) return { done: false };
     return (await change.act(seen, step)) ?? "etcd has accepted the change, and does not show it yet";
   };

@@ -13,8 +13,8 @@ export function awaitTemplate(cluster: Cluster): Promise<LiveWorkload> {
 }
 
 /**
- * Throws `FatalError` if the workload has another template than the update's: a restarted member would start with it.
- * Returns why that is not known yet.
+ * Throws `FatalError` if the workload's template is not the update's, because a restarted member would start with it.
+ * If that cannot be determined yet, returns the reason.
  */
 export function refuseForeignTemplate(live: LiveWorkload | undefined, revision: string): string | undefined {
   if (live === undefined) return undefined;

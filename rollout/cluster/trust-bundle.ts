@@ -3,13 +3,13 @@ import type { CertificateStore, LivePod, LiveWorkload, Named, Ports, SecretMater
 import { chainsTo, unionOfKnown } from "../x509";
 import { platformPorts } from "./platform-ports";
 
-/** A cluster of which only the name is needed, to find objects that are named after it. */
+/** A cluster identified only by name, which is enough to find the objects named after it. */
 export interface NamedCluster<P extends Ports = Ports> {
   ports: P;
   spec: Named;
 }
 
-/** The data of the ConfigMap: the trust bundle, and the earlier revisions that members may still run with. */
+/** The ConfigMap's data: the trust bundle, and the previous revisions that members may still be running with. */
 export async function readRevisions(cluster: NamedCluster): Promise<Record<string, string> | undefined> {
   return (await storeOf(cluster).bundle(cluster.spec)) ?? readCopy(cluster);
 }
@@ -22,14 +22,14 @@ function storeOf({ ports }: NamedCluster): CertificateStore {
   return platformPorts(ports).certificates;
 }
 
-/** The present trust bundle of the cluster, PEM. */
+/** The cluster's current trust bundle, as PEM. */
 export async function readBundle(cluster: NamedCluster): Promise<string | undefined> {
   return (await storeOf(cluster).bundle(cluster.spec))?.[TRUST_BUNDLE_KEY];
 }
 
 /**
- * What a trust bundle contained that somebody has deleted, PEM: its copy, or else the CAs of the certificates that members
- * mount, as their Secrets name them. Undefined if no Secret has its CA.
+ * Recovers the content of a deleted trust bundle, as PEM. Uses the backup copy, or else the CAs in the certificate
+ * Secrets that members mount. Undefined if none of those Secrets contains its CA.
  */
 export async function readDeletedBundle(
   cluster: NamedCluster,
@@ -48,7 +48,7 @@ export function signerOf(leaf: SecretMaterial | undefined): string | undefined {
 }
 
 /**
- * Writes the trust bundle. Earlier revisions, with which members may still run, stay in the ConfigMap until
+ * Writes the trust bundle. Previous revisions, which members may still be running with, stay in the ConfigMap until
  * `pruneBundle`.
  */
 export async function writeBundle(cluster: NamedCluster, pem: string): Promise<void> {
@@ -56,14 +56,14 @@ export async function writeBundle(cluster: NamedCluster, pem: string): Promise<v
   await storeOf(cluster).writeBundle(cluster.spec, renderTrustBundle(cluster.spec, pem, Object.fromEntries(earlier)));
 }
 
-/** Writes a trust bundle that somebody has deleted again, from its copy. */
+/** Restores a deleted trust bundle from its backup copy. */
 export async function restoreFromCopy(cluster: NamedCluster): Promise<void> {
   if ((await readBundle(cluster)) !== undefined) return;
   const pem = (await readCopy(cluster))?.[TRUST_BUNDLE_KEY];
   if (pem !== undefined) await writeBundle(cluster, pem);
 }
 
-/** Removes earlier revisions. Call it only when every member runs with the newest revision. */
+/** Removes previous revisions. Call it only when every member is running with the newest revision. */
 export async function pruneBundle(cluster: NamedCluster): Promise<void> {
   const data = await readRevisions(cluster);
   const pem = data?.[TRUST_BUNDLE_KEY];

@@ -2,24 +2,24 @@ import { CodedError, type FailureCode } from "../../config";
 import { ANY_FAILURE, type Clock, expected, type FailureKind, isFailure } from "../ports";
 import { codeOf, Refusal } from "./refusal";
 
-/** A wait has reached its deadline. The message says what was awaited, and the last reason why it had not happened. */
+/** A wait timed out. The message says what it was waiting for, and the last reason why that had not happened. */
 export class DeadlineError extends CodedError {
   override readonly name = "DeadlineError";
 }
 
 const SHORTEST_PAUSE_MS = 40;
 
-/** Most waits are over before they ask for work. */
+/** Most waits finish before they first check for work in progress. */
 const WORK_INTERVAL_MS = 10_000;
 
-/** An ordinary step is over before its wait says what it waits for. A longer one repeats that. */
+/** An ordinary step finishes before its wait reports what it is waiting for. A longer wait repeats the report. */
 const EXPLAIN = { afterMs: WORK_INTERVAL_MS, everyMs: 15_000 };
 
-/** Something that goes on, and that takes longer the more data there is. */
+/** Work in progress whose duration grows with the amount of data. */
 export interface Work {
   /** Such as `etcd-3 receives the data of the leader`. */
   doing: string;
-  /** How long the whole wait may last because of it, in milliseconds. */
+  /** How far this work may extend the total wait, in milliseconds. */
   longestMs: number;
 }
 
@@ -28,28 +28,28 @@ export interface WaitOptions {
   deadlineMs: number;
   /** Pause between two calls of `look`, in milliseconds. */
   intervalMs?: number;
-  /** Whether it usually takes less than one pause. The first pauses are then shorter. */
+  /** Whether the wait is usually shorter than one interval. If so, polling starts with shorter intervals. */
   soon?: boolean;
   /** What is awaited, such as `etcd-1 to be ready`. */
   what: string;
   /** The code of a timeout, unless a failed call explains it better. */
   code: FailureCode;
-  /** The deadline counts from the last time that this found some. */
+  /** Checks for work in progress. The deadline restarts each time this finds any. */
   work?: (() => Promise<Work | undefined>) | undefined;
-  /** The one kind of failure that does not end the wait. Default: all kinds. */
+  /** The only kind of failure to retry. By default, all kinds are retried. */
   only?: FailureKind;
   /** Whether `look` tells the user what is awaited. */
   explainsItself?: boolean;
-  /** Shows the user what is awaited, the work, and failed calls to Kubernetes. */
+  /** Shows the user what is awaited, any work in progress, and failed calls to Kubernetes. */
   show?: (line: string) => void;
 }
 
-/** Checks whether the awaited state is reached. Returns `done` with the result, or the reason why not yet. */
+/** Checks whether the awaited state has been reached. Returns `done` with the result, or the reason why not. */
 export type Poll<T> = () => Promise<{ done: T } | string>;
 
 /**
- * Calls `look` until it is done. Throws `DeadlineError` with the last reason when the deadline has passed. A
- * failed call counts as a reason, because its cause may pass. `FatalError` or a programming error ends the wait.
+ * Polls `look` until it is done. Throws `DeadlineError` with the last reason once the deadline has passed. A failed
+ * call counts as a reason, because it may be transient. A `FatalError` or a programming error ends the wait.
  */
 export async function waitFor<T>(options: WaitOptions, look: Poll<T>): Promise<T> {
   const { clock, deadlineMs, intervalMs = 250, soon, work } = options;
@@ -63,7 +63,7 @@ export async function waitFor<T>(options: WaitOptions, look: Poll<T>): Promise<T
     let cause: Error | undefined;
     const outcome = await look().catch((error: Error) => {
       if (options.only) expected(error, options.only);
-      // Otherwise it would seem that a member is slow.
+      // Report the failure, or it would look as if a member were slow.
       if (isFailure(error, ...ANY_FAILURE) && error.kind !== "no-answer" && error.message !== shown)
         options.show?.(`trying again: ${error.message}`);
       shown = error.message;
@@ -97,7 +97,7 @@ export async function waitFor<T>(options: WaitOptions, look: Poll<T>): Promise<T
   }
 }
 
-/** A silent member is a symptom of whatever was awaited. An outage or a missing permission has its own remedy. */
+/** An unresponsive member is only a symptom, so keep the wait's code. An outage or a missing permission has its own fix. */
 function timeoutCode(awaited: FailureCode, cause: Error | undefined): FailureCode {
   return cause && codeOf(cause) !== "ETCD_NO_ANSWER" ? codeOf(cause) : awaited;
 }
@@ -107,19 +107,22 @@ function reasonOf(error: Error): string {
   return failedStep(error).message;
 }
 
-/** Returns the error of a wait that saw the cluster to its end. Throws any other again: an outage proves nothing. */
+/**
+ * Returns the error if the wait timed out with the cluster reachable. Rethrows any other, since an outage proves
+ * nothing.
+ */
 export function overdue(error: unknown): DeadlineError {
   if (error instanceof DeadlineError && !isFailure(error.cause, "unreached")) return error;
   throw error;
 }
 
-/** Returns the error with which a step has failed. Throws a programming error again. */
+/** Returns the error that a step failed with. Rethrows programming errors. */
 export function failedStep(error: unknown): Error {
   const isOwn = error instanceof DeadlineError || error instanceof FatalError || error instanceof Refusal;
   return isOwn ? error : expected(error, ...ANY_FAILURE);
 }
 
-/** A problem that ends within some seconds does not count. Returns what `check` has found last; undefined if it ended. */
+/** Ignores problems that clear within a few seconds. Returns the last result of `check`, or undefined if it cleared. */
 export async function lastingProblem<T>(
   clock: Pick<Clock, "sleep">,
   check: () => Promise<T | undefined>,
@@ -138,7 +141,7 @@ export class FatalError extends CodedError {
   override readonly name: string = "FatalError";
 }
 
-/** A read that is begun before it is needed. It fails where it is awaited, and not at all if nobody awaits it. */
+/** Starts a read before it is needed. A failure surfaces where the promise is awaited, and is ignored if it never is. */
 export function early<T>(read: Promise<T>): Promise<T> {
   read.catch(() => {});
   return read;

@@ -3,7 +3,7 @@ import { type Activity, type LivePod, tolerate } from "../ports";
 import type { Cluster } from "./cluster";
 import type { Work } from "./wait";
 
-/** A member that reports the same work for longer repeats a transfer that fails, or its disk hangs. */
+/** A member that reports the same work for longer than this is retrying a failing transfer, or has a hung disk. */
 const LONGEST_REPORTED_MS = 2 * 3_600_000;
 
 const DOING: Record<Activity, string> = {
@@ -12,12 +12,12 @@ const DOING: Record<Activity, string> = {
   defragmenting: "defragments its database",
 };
 
-/** For work that tells nothing about itself: one second for each MiB, which the slowest disks manage. */
+/** The time allowed for work that reports no progress: one second per MiB, which even the slowest disks manage. */
 export function timeFor(size: number): number {
   return Math.round((size / 1024 ** 2) * 1000);
 }
 
-/** The size of the database, in bytes. If no member tells it, the largest that it can be. */
+/** The size of the database, in bytes. If no member reports it, the largest possible size. */
 export async function dataSize(cluster: Cluster): Promise<number> {
   const ready = (await cluster.allPods()).filter((pod) => pod.ready);
   const answers = await Promise.all(ready.map((pod) => cluster.status(pod).catch(tolerate("no-answer"))));
@@ -25,7 +25,10 @@ export async function dataSize(cluster: Cluster): Promise<number> {
   return sizes.length > 0 ? Math.max(...sizes) : mostData(cluster.spec);
 }
 
-/** The option of a wait that members may hold up with work on their data. `member`: one that may still count as ready. */
+/**
+ * Options for a wait that members may delay by working on their data. `member` is checked even if it still counts as
+ * ready.
+ */
 export function watchingMemberProgress(cluster: Cluster, member?: string): { work: () => Promise<Work | undefined> } {
   return {
     async work() {

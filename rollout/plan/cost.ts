@@ -16,20 +16,20 @@ export interface Cost {
   deletedVolumes: number;
   /** Whether the cluster continues with other data: that of a snapshot, or of a single member. */
   replacesData: boolean;
-  /** The workloads of the namespace that lose access or may, and whether clients that a preview cannot see could. */
+  /** The workloads in the namespace that will or may lose access, and whether clients unknown to the preview may. */
   cutsOff: { workloads: string[]; unseenClients: boolean };
 }
 
-/** One way in which an update takes access from clients. */
+/** One way in which an update can lock clients out. */
 export interface Lockout {
   kind: string;
-  /** Those of the namespace that lose access, or may. */
+  /** The workloads in the namespace that will or may lose access. */
   workloads: string[];
   /** Who is affected, in one line. */
   summary: string;
-  /** Replaces a summary that holds only if nobody else loses access. */
+  /** Replaces `summary` if that is only true when nobody else loses access. */
   besideOthers?: string;
-  /** Absent if nothing suggests that it will happen. */
+  /** Absent if nothing suggests that the lockout will happen. */
   warning?: string;
 }
 
@@ -53,7 +53,7 @@ const RESTORE_EFFECTS: Partial<Record<RestoreStep["kind"], Effect>> = {
   "delete-others": "delete-volume",
 };
 
-/** Scaling has no effect: a member starts before it votes, stops after it has left, and keeps its volume. */
+/** Scaling has no effect: a member starts before it votes, stops after it has left the cluster, and keeps its volume. */
 export function effectOf(step: PlanStep): Effect {
   if (step.during === "restore" || step.during === "recover")
     return step.isNewCluster ? "none" : (RESTORE_EFFECTS[step.kind] ?? "none");
@@ -64,12 +64,12 @@ export function effectOf(step: PlanStep): Effect {
   return step.kind === "discard" ? "replace-data" : "none";
 }
 
-/** Whether writes pause as soon as one of so many voters is away. */
+/** Whether writes pause as soon as one voter is unavailable. */
 export function needsEveryVoter(voters: number): boolean {
   return voters <= 2;
 }
 
-/** Effects on data count as restarts, too: a check that knows only `restarts` must stop them. */
+/** Effects on data also count as restarts, so that a check that reads only `restarts` still blocks them. */
 const CONSEQUENCES: Record<Effect, { restarts: boolean; pauses: "never" | "without a quorum" | "always" }> = {
   none: { restarts: false, pauses: "never" },
   restart: { restarts: true, pauses: "without a quorum" },
@@ -100,7 +100,7 @@ export function costOf(steps: PlanStep[], lockouts: Lockout[] = []): Cost {
   };
 }
 
-/** A line for people; undefined if the plan costs nothing. `hasOutage`: whether writes fail already. */
+/** A line for display, or undefined if the plan costs nothing. `hasOutage`: whether writes are already failing. */
 export function costLine(steps: PlanStep[], lockouts: Lockout[] = [], hasOutage = false): string | undefined {
   const { restarts, deletedVolumes } = costOf(steps);
   const held = countMembers(having(steps, "unresponsive"));
@@ -116,7 +116,7 @@ export function costLine(steps: PlanStep[], lockouts: Lockout[] = [], hasOutage 
   return parts.length > 0 ? `costs: ${[...parts, ...writes].join("; ")}` : undefined;
 }
 
-/** What the steps destroy, the worst first. */
+/** Warnings about the data that the steps destroy, worst first. */
 export function lossWarnings(steps: PlanStep[]): string[] {
   const members = [...new Set(having(steps, "delete-volume").flatMap(membersOf))].sort();
   const volumes = volumeWords(areOnHosts(steps))[members.length === 1 ? "volume" : "volumes"];

@@ -3,11 +3,9 @@ import { type PlaneStage, peerScheme, type Stage } from "../../manifests";
 import type { PlanStep, Purpose, RollingStep } from "../ports";
 import { labelOf, recordedWords } from "./recorded";
 
-/*
- * The steps in the words of the guides, for previews, progress and errors. These may change with any release.
- */
+/* Step descriptions for previews, progress and errors, in the terms that the guides use. They may change in any release. */
 
-/** `count`: the number of its rolling restart within the update. */
+/** `count`: the number of the step's rolling restart within the update. */
 export function displayText(step: PlanStep, count?: number): string {
   const label = displayLabel(step, count);
   return label ? `${label}: ${displayWords(step)}` : displayWords(step);
@@ -36,7 +34,7 @@ function displayWords(step: PlanStep): string {
   }
 }
 
-/** The steps of a preview. A rolling restart takes a title, and a line for the order of its members. */
+/** The steps of a preview. A rolling restart is shown as a title and a line with the restart order. */
 export function stepLines(steps: PlanStep[]): string[] {
   const all = rollingRestartsIn(steps);
   const purposesOf = (group: RollingStep[]): Purpose[] => group.find((step) => step.purposes)?.purposes ?? [];
@@ -52,7 +50,7 @@ export function stepLines(steps: PlanStep[]): string[] {
   });
 }
 
-/** Groups the steps by rolling restart. If an interrupted update has left only a registration, that is no rolling restart. */
+/** Groups the steps by rolling restart. A peer URL update left over from an interrupted update does not count as one. */
 export function rollingRestartsIn(steps: PlanStep[]): RollingStep[][] {
   const own = steps.filter((step) => step.during === "rolling-restart");
   const restarting = new Set(own.flatMap(({ kind, rolling }) => (kind === "restart" ? rolling : [])));

@@ -1,7 +1,7 @@
 import type { PlanStep } from "../ports";
 import { costOf, effectOf } from "./cost";
 
-/** Says where the steps cannot keep a lease alive although its holder renews it. */
+/** Warns if the steps can cause an etcd lease to expire even though its holder keeps renewing it. */
 export function leaseRisks(steps: PlanStep[]): string[] {
   const { replacesData, pausesWrites } = costOf(steps);
   if (replacesData) return ["clients must expect to lose their leases and locks, and must start their watches again"];

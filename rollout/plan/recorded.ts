@@ -14,8 +14,8 @@ import type {
 import { type AccountChange, type Permission, prefixRange } from "../ports";
 
 /*
- * The strings of outputs and Events. Programs of earlier releases read them, so they never change, and a Jest snapshot has each one.
- * To reword a step for people, see display.ts.
+ * The strings in outputs and Events. Programs written for previous releases read them, so they must never change, and a
+ * Jest snapshot covers each one. To reword a step for display, see display.ts.
  */
 
 export function recordedText(step: PlanStep): string {
@@ -46,7 +46,7 @@ export function recordedPass(step: PlanStep): string | undefined {
   return ["rolling-restart", "replace", "restore", "recover"].includes(step.during ?? "") ? labelOf(step) : undefined;
 }
 
-/** The step without its label. It never has a password. */
+/** The step's text without its label. It never contains a password. */
 export function recordedWords(step: PlanStep): string {
   if (step.kind === "move-leader") return `move leadership from ${step.member} to ${step.successor}`;
   switch (step.during) {
@@ -197,7 +197,7 @@ function verb({ access }: Permission): string {
   return access === "readwrite" ? "read and write" : access;
 }
 
-/** The range `[key, rangeEnd)` in the words of the config. */
+/** Describes the range `[key, rangeEnd)` in the terms of the config. */
 function rangeText({ key, rangeEnd }: Permission): string {
   if (isDeepStrictEqual({ key, rangeEnd }, prefixRange(""))) return "every key";
   if (rangeEnd === "") return `the key ${key}`;

@@ -2,14 +2,17 @@ import type { PlanStep, StepReport } from "../ports";
 import { displayText } from "./display";
 import { doneText } from "./summary";
 
-/** The line that shows what an update does. At 120 columns, Pulumi leaves it as few as 19, so the member and the progress come first. */
+/**
+ * The status line of an update. In a 120-column terminal, Pulumi leaves as few as 19 columns for it, so the member and
+ * the progress come first.
+ */
 export class Status {
-  /** The restart that began last, as long as its rolling restart lasts. */
+  /** The most recently started restart. Kept until its rolling restart ends. */
   private restart: (StepReport & { isDone: boolean }) | undefined;
-  /** Another step that has begun, until it is done. */
+  /** The step in progress, if any. */
   private running: PlanStep | undefined;
 
-  /** `planned`: the steps of the update. One that is not among them gets no number. */
+  /** `planned`: the steps of the update. An unplanned step gets no number. */
   constructor(private readonly planned: PlanStep[] = []) {}
 
   begun(report: StepReport): string {
@@ -29,7 +32,7 @@ export class Status {
     return this.during(detail || "restarted");
   }
 
-  /** What happens within a step, or between two. */
+  /** The line for an activity within a step or between two steps. */
   during(activity: string): string {
     if (!this.restart) return this.running ? this.placed(this.running, activity) : activity;
     const { step, place, count, isDone } = this.restart;
@@ -41,7 +44,7 @@ export class Status {
     return place ? `${place}${step.during ? "," : ":"} ${text}` : text;
   }
 
-  /** The place of a step within its operation, such as a restore or a replacement. */
+  /** The position of a step within its operation, such as a restore or a replacement. */
   private progressAt({ during, kind, member }: PlanStep): string | undefined {
     if (during === undefined || during === "rolling-restart" || during === "users") return undefined;
     const steps = this.planned.filter((each) => each.during === during);

@@ -2,14 +2,14 @@ import type { PlanStep, RollingRestart, StepReport } from "../ports";
 import { displayLabel, displayText, purposeText } from "./display";
 import { recordedWords } from "./recorded";
 
-/* What an update has done, in few lines. */
+/* A short summary of what an update has done. */
 
 /** One step with its result. */
 export function doneText({ step, count, detail }: StepReport): string {
   return `${displayText(step, count)}${detail ? `: ${detail}` : ""}`;
 }
 
-/** Consecutive steps with the same value share a line. Undefined for a step whose own words or result matter. */
+/** Consecutive steps with the same value share a line. Undefined for a step whose own text or result matters. */
 export function sequenceOf({ step, count, detail }: StepReport): string | undefined {
   if (step.during === "rolling-restart") return `rolling restart ${count}`;
   if (step.kind === "reissue") return `reissue ${detail}`;
@@ -17,7 +17,7 @@ export function sequenceOf({ step, count, detail }: StepReport): string | undefi
   return ["users", "scale-up", "scale-down", "replace", "migrate"].find((name) => name === step.during);
 }
 
-/** The lines of one sequence. `isCut`: the update has failed after these steps. */
+/** The lines for one sequence. `isCut`: the update failed after these steps. */
 export function doneLines(reports: StepReport[], isCut = false): string[] {
   const line = reports.length > 1 && joined(reports, isCut);
   return line ? [line] : reports.map(doneText);
@@ -41,7 +41,7 @@ function joined(reports: StepReport[], isCut: boolean): string | undefined {
     const others = listOf((each) => !("role" in each) && recordedWords(each));
     return `users: ${[roles && `update the roles of ${roles}`, others].filter(Boolean).join("; ")}`;
   }
-  // After a failure, it matters how far each member has come.
+  // After a failure, keep every step, because it matters how far each member got.
   const main = !isCut && listOf((each) => MAIN_CHANGES.includes(each.kind) && recordedWords(each));
   return main ? `${displayLabel(step)}: ${main}` : undefined;
 }
@@ -49,7 +49,8 @@ function joined(reports: StepReport[], isCut: boolean): string | undefined {
 const MAIN_CHANGES: PlanStep["kind"][] = ["remove", "delete-volume", "add", "promote"];
 
 function achieved({ reason, of, to }: RollingRestart): string {
-  // The reasons `trust-new-ca` and `drop-old-ca` also cover restarts without another CA. The lines of the bundle tell these apart.
+  // `trust-new-ca` and `drop-old-ca` also cover restarts without a CA rotation. The trust bundle's lines show which it
+  // was.
   if (reason) return reason === "repair" ? ", as a repair" : "";
   return of > 1 ? `; ${purposeText({ kind: "stage", to })}` : "";
 }

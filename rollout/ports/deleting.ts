@@ -1,17 +1,17 @@
 import type { HostsPorts, KubePorts } from ".";
 
 /*
- * The calls that delete a member's data. The adapters have them, but the types of the ports do not, and `make lint` lets no other
- * part of the engine than `deleteData` import this file.
+ * Calls that delete a member's data. The adapters implement them, but the port types omit them, and `make lint` allows
+ * only `deleteData` to import this file from within the engine.
  */
 
 export interface KubeDeleting {
-  /** Does nothing if the claim of this name has another uid by now. */
+  /** Does nothing if the PVC with this name has a different uid. */
   delete(apiVersion: "v1", kind: "PersistentVolumeClaim", namespace: string, name: string, uid: string): Promise<void>;
 }
 
 export interface HostsDeleting {
-  /** Deletes the data of these members. `keeps`: it is moved to another folder instead. */
+  /** Deletes the data of these members. With `keeps`, moves it to another directory instead. */
   wipe(names: string[], keeps?: boolean): Promise<void>;
 }
 

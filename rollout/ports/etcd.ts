@@ -1,15 +1,15 @@
 import type { Scheme } from "../../config";
 
-/** What the engine needs of etcd. */
+/** The engine's interface to etcd. */
 
-/** Access to the keys of the range `[key, rangeEnd)`; to `key` alone if `rangeEnd` is empty. */
+/** Access to the keys in the range `[key, rangeEnd)`, or only to `key` if `rangeEnd` is empty. */
 export interface Permission {
   access: "read" | "write" | "readwrite";
   key: string;
   rangeEnd: string;
 }
 
-/** etcd's own authentication: whether it is on, the roles of each user, and the permissions of each role. */
+/** The state of etcd authentication: whether it is enabled, each user's roles, and each role's permissions. */
 export interface Accounts {
   on: boolean;
   users: Record<string, string[]>;
@@ -19,7 +19,7 @@ export interface Accounts {
 export type AccountChange =
   | { kind: "add-role" | "delete-role"; role: string }
   | { kind: "grant" | "revoke"; role: string; permission: Permission }
-  /** Without a password, only a client certificate proves who the user is. */
+  /** A user without a password can authenticate only with a client certificate. */
   | { kind: "add-user"; user: string; password?: string }
   | { kind: "set-password"; user: string; password: string }
   | { kind: "give-role"; user: string; role: string }
@@ -44,9 +44,9 @@ export interface MemberStatus {
   appliedIndex: bigint;
   isLearner: boolean;
   version: string;
-  /** Every member reports every alarm. `member`: ID of the one that it names; `0` if etcd cannot tell. */
+  /** Every member reports every alarm. `member` is the ID of the affected member, or `0` if etcd cannot tell. */
   alarms: { name: string; member: string }[];
-  /** Its other errors, for people. */
+  /** The member's other errors, as human-readable text. */
   errors: string[];
   /** Size of the database file, in bytes. */
   size?: number;
@@ -56,31 +56,31 @@ export interface MemberStatus {
 export interface MemberVersions {
   /** Version of the member's binary, such as `3.6.17`. */
   server: string;
-  /** Minor release whose protocol the cluster speaks, such as `3.6`; absent until the members have agreed on one. */
+  /** The cluster version, such as `3.6`. Absent until the members have agreed on one. */
   cluster?: string;
-  /** Release of the member's data, such as `3.6.0`. Members before 3.6 do not report it. */
+  /** The storage version of the member's data, such as `3.6.0`. Members before 3.6 do not report it. */
   storage?: string;
-  /** Release to which a downgrade is enabled, such as `3.5.0`. Members before 3.6 do not report it. */
+  /** The target version of an enabled downgrade, such as `3.5.0`. Members before 3.6 do not report it. */
   downgradeTo?: string;
   /** Number of snapshots that the member's process has written to disk. */
   snapshots: number;
 }
 
-/** The database of a member, and the history in it. */
+/** The state of a member's database. */
 export interface MemberStorage {
   /** The newest revision that the member has applied. */
   revision: bigint;
   /** Size of the database file, in bytes. It never shrinks without a defragmentation. */
   size: number;
-  /** The part of it that holds data, in bytes. */
+  /** The part of the database file that holds data, in bytes. */
   sizeInUse: number;
-  /** Size at which etcd accepts no more writes, in bytes; absent if there is no limit. */
+  /** The size at which etcd stops accepting writes, in bytes. Absent if there is no limit. */
   quota?: number;
   /** Number of defragmentations since the member's process started. */
   defragmentations: number;
 }
 
-/** The certificate that a client shows, and the CAs that it trusts. Absent if the scheme is `http`. */
+/** The certificate that a client presents, and the CAs that it trusts. Absent if the scheme is `http`. */
 export interface ClientCredentials {
   caBundle: string;
   certificate?: string;
@@ -92,9 +92,9 @@ export interface EtcdPort {
   status(member: MemberAddress, deadlineMs: number): Promise<MemberStatus>;
   memberList(member: MemberAddress, deadlineMs: number): Promise<Member[]>;
   updatePeerUrls(member: MemberAddress, id: string, peerUrls: string[], deadlineMs: number): Promise<void>;
-  /** Adds a member that follows the others and has no vote. It is registered under this URL. */
+  /** Adds a learner (a non-voting member) with this peer URL. */
   addLearner(member: MemberAddress, peerUrl: string, deadlineMs: number): Promise<void>;
-  /** Gives a vote to a learner. etcd refuses that until the learner has caught up. */
+  /** Promotes a learner to a voter. etcd refuses until the learner has caught up. */
   promote(member: MemberAddress, id: string, deadlineMs: number): Promise<void>;
   removeMember(member: MemberAddress, id: string, deadlineMs: number): Promise<void>;
   /** Must be sent to the leader; the transferee must be a voter. */
@@ -102,25 +102,25 @@ export interface EtcdPort {
   versions(member: MemberAddress, deadlineMs: number): Promise<MemberVersions>;
   /** Enables the downgrade to a minor release, such as `3.6`; `undefined` cancels an enabled downgrade. */
   setDowngrade(member: MemberAddress, minor: string | undefined, deadlineMs: number): Promise<void>;
-  /** The raised alarms, such as `NOSPACE`. */
+  /** The active alarms, such as `NOSPACE`. */
   alarms(member: MemberAddress, deadlineMs: number): Promise<string[]>;
-  /** Ends an alarm for every member that has raised it. etcd raises it again if its reason is still there. */
+  /** Disarms an alarm for every member that raised it. etcd raises it again if the cause persists. */
   disarm(member: MemberAddress, alarm: string, deadlineMs: number): Promise<void>;
   storage(member: MemberAddress, deadlineMs: number): Promise<MemberStorage>;
   /**
-   * Deletes the history before a revision, on all members, and waits until this member has freed the space in its
-   * database. Does nothing if that history is deleted already.
+   * Deletes the history before a revision on all members, and waits until this member has freed the space in its
+   * database. Does nothing if that history is already compacted.
    */
   compact(member: MemberAddress, revision: bigint, deadlineMs: number): Promise<void>;
   /**
-   * Returns free space in the database to the file system. The member answers no request meanwhile, and does not stop if
-   * the call fails.
+   * Returns free space in the database to the file system. The member answers no requests in the meantime, and keeps
+   * defragmenting even if the call fails.
    */
   defragment(member: MemberAddress, deadlineMs: number): Promise<void>;
-  /** If authentication is on, only a user with the role root may read this. */
+  /** If authentication is enabled, this requires a user with the root role. */
   accounts(member: MemberAddress, deadlineMs: number): Promise<Accounts>;
   changeAccounts(member: MemberAddress, change: AccountChange, deadlineMs: number): Promise<void>;
-  /** Whether authentication is on, and why the address's user (or having none) is not enough for a walk. */
+  /** Whether authentication is enabled and, if the address's user (or lack of one) cannot run a rolling restart, why. */
   authentication(member: MemberAddress, deadlineMs: number): Promise<Authentication>;
   /**
    * Opens a connection with the address's scheme and credentials, and returns the result: `accepted` (an etcd call
@@ -133,17 +133,17 @@ export interface EtcdPort {
   ): Promise<"accepted" | "refused" | "unreachable">;
   /** ID of the member that runs in the pod, in hexadecimal. A member reports it even before it serves clients. */
   identity(pod: PodAddress, deadlineMs: number): Promise<string>;
-  /** As `identity`, with more facts that a member reports even if it refuses every client. */
+  /** Like `identity`, plus other facts that a member reports even if it refuses every client. */
   publicStatus(pod: PodAddress, deadlineMs: number): Promise<PublicStatus>;
-  /** IDs of the members to which the one in this pod is connected. Of two connected members, one may not report it. */
+  /** IDs of the peers that this pod's member is connected to. One end of a connection may not report it. */
   peers(pod: PodAddress, deadlineMs: number): Promise<string[]>;
-  /** By ID of the peer: the sum of the round trips that the member in this pod has measured with its probes, in seconds. */
+  /** The sum of the round-trip times that this pod's member has measured with its probes, in seconds, by peer ID. */
   roundTrips(pod: PodAddress, deadlineMs: number): Promise<Record<string, number>>;
-  /** Whether the member can pass the renewal of a lease on to the leader now. Changes nothing. */
+  /** Whether the member can currently forward a lease renewal to the leader. Changes nothing. */
   forwards(member: MemberAddress, deadlineMs: number): Promise<boolean>;
-  /** The peer URLs of all members, which the peer port tells even without a quorum. The address has that port's scheme. */
+  /** The peer URLs of all members. The peer port reports them even without a quorum, so pass that port's scheme. */
   registeredUrls(member: MemberAddress, deadlineMs: number): Promise<string[]>;
-  /** The leaf certificate that the pod serves on a port, PEM. It is not verified. */
+  /** The certificate that the pod serves on a port, as PEM. It is not verified. */
   servedCertificate(
     pod: PodAddress,
     port: number,
@@ -157,26 +157,26 @@ export interface PublicStatus {
   /** Member ID in hexadecimal. */
   id: string;
   leads: boolean;
-  /** Whether it leads or follows a leader; absent if it does not tell. */
+  /** Whether the member is the leader or follows one. Absent if the member does not report it. */
   hasLeader?: boolean | undefined;
   /** Version of the member's binary, such as `3.6.17`. */
   version?: string;
-  /** A raised alarm, such as `CORRUPT`; absent if there is none. */
+  /** An active alarm, such as `CORRUPT`. Absent if there is none. */
   alarm?: string;
-  /** Number of log entries that the member has applied to its data: the more, the newer its data. */
+  /** Number of log entries that the member has applied. A higher number means newer data. */
   applied: number;
-  /** Revision of its data. */
+  /** The revision of the member's data. */
   revision?: number;
   activity?: Activity | undefined;
 }
 
-/** What a member does with its whole database, and serves no client meanwhile. */
+/** An operation on the whole database, during which a member serves no clients. */
 export type Activity = "receiving" | "loading" | "defragmenting";
 
 export interface PodAddress {
   namespace: string;
   pod: string;
-  /** Tells the pod from an earlier one of its name. With it, calls may share a connection. */
+  /** Distinguishes the pod from a previous pod with the same name. If set, calls may share a connection. */
   uid?: string;
   /** FQDN under the headless Service. The member's certificate is verified against this name. */
   host: string;
@@ -189,36 +189,37 @@ export interface MemberAddress extends PodAddress {
   user?: EtcdUser;
 }
 
-/** A port for clients, and how to ask it. */
+/** A client port, and the protocol to probe it with. */
 export interface ProbeTarget {
   /** Default: the client port. */
   port?: number;
   protocol: "http" | "grpc";
 }
 
-/** A user of etcd's own authentication. */
+/** An etcd user. */
 export interface EtcdUser {
   name: string;
   password: string;
-  /** The password until an update has set the new one. It counts only if etcd refuses the other. */
+  /** The previous password, valid until an update has set the new one. Used only if etcd rejects `password`. */
   formerPassword?: string;
 }
 
 /**
- * Whether etcd's authentication is on. `denied`: why the user does not have the rights of the role root, in etcd's own
- * words. `lacksRole`: etcd knows the user, and has accepted its password. `takesNoPassword`: the user was created without one.
+ * Whether etcd authentication is enabled. `denied`: etcd's message explaining why the user lacks the permissions of the
+ * root role. `lacksRole`: etcd knows the user and accepted the password. `takesNoPassword`: the user was created
+ * without a password.
  */
 export type Authentication = { on: boolean; denied?: string; lacksRole?: true; takesNoPassword?: true };
 
-/** As key and end of a range, this byte means every key (etcd's `etcdctl role grant-permission --prefix ""`). */
+/** A range that starts and ends with this byte covers every key (as in `etcdctl role grant-permission --prefix ""`). */
 const EVERY_KEY = "\0";
 
-/** The permission for keys with a prefix; the empty prefix means every key. */
+/** The range of keys with a prefix. The empty prefix means every key. */
 export function prefixRange(prefix: string): Pick<Permission, "key" | "rangeEnd"> {
   return prefix === "" ? { key: EVERY_KEY, rangeEnd: EVERY_KEY } : { key: prefix, rangeEnd: prefixEnd(prefix) };
 }
 
-/** The first key after all keys with the prefix. The config allows ASCII alone, so the last character has a successor. */
+/** The first key after all keys with the prefix. The config allows only ASCII, so the last character has a successor. */
 function prefixEnd(prefix: string): string {
   return prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
 }

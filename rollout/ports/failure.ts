@@ -4,7 +4,7 @@ import { CodedError, type FailureCode } from "../../config";
 export type FailureKind =
   /** This member or its host gives no usable answer: it is down, has no quorum, or refuses the caller or the call. */
   | "no-answer"
-  /** The API server was not reached, or a port-forward through it. That says nothing about any member or object. */
+  /** The API server, or a port-forward through it, was unreachable. This says nothing about any member or object. */
   | "unreached"
   | "forbidden"
   | "not-found"
@@ -15,17 +15,17 @@ export type FailureKind =
   /** Any other error of the API server, or of a command on a host. */
   | "other";
 
-/** What the API server has against an object. */
+/** Why the API server rejected an object. */
 export interface ApiRejection {
-  /** In its own words, for people. */
+  /** The API server's message, for display. */
   text: string;
   /** Absent for any other rule, such as that of a webhook. */
   rule?:
     | "compute-quota"
     | "other-quota"
-    /** A LimitRange wants larger pods. */
+    /** A LimitRange requires larger pods. */
     | "minimum"
-    /** A LimitRange or a ResourceQuota wants other requests or limits. */
+    /** A LimitRange or a ResourceQuota requires different requests or limits. */
     | "limits"
     | "pod-security"
     | "openshift-scc"
@@ -35,7 +35,7 @@ export interface ApiRejection {
     | "no-dry-run";
 }
 
-/** For calls to etcd and to Kubernetes. Other failures name their code. */
+/** Default codes for calls to etcd and Kubernetes. Other failures pass their code explicitly. */
 const CODES: Record<FailureKind, FailureCode> = {
   "no-answer": "ETCD_NO_ANSWER",
   unreached: "ETCD_KUBE_UNREACHABLE",
@@ -46,7 +46,7 @@ const CODES: Record<FailureKind, FailureCode> = {
   other: "ETCD_KUBE_ERROR",
 };
 
-/** A failed call of a port. The engine decides by `kind`; the message is for people. */
+/** A failed call to a port. The engine branches on `kind`; the message is only for display. */
 export class Failure extends CodedError {
   /** Present if the API server has refused an object. */
   rejection?: ApiRejection;
@@ -64,14 +64,14 @@ export class Failure extends CodedError {
 
 type Kinds = [FailureKind, ...FailureKind[]];
 
-/** For a clean-up, or a detail of an error that is thrown anyway. Never for a read on which a decision rests. */
+/** For cleanups, and for adding detail to an error that is thrown anyway. Never for a read that drives a decision. */
 export const ANY_FAILURE: Kinds = ["no-answer", "unreached", "forbidden", "not-found", "conflict", "invalid", "other"];
 
 export function isFailure(error: unknown, ...kinds: Kinds): error is Failure {
   return error instanceof Failure && kinds.includes(error.kind);
 }
 
-/** Returns a caught error if it is of one of these kinds, and throws it again otherwise. */
+/** Returns a caught error if it has one of these kinds, and rethrows it otherwise. */
 export function expected(error: unknown, ...kinds: Kinds): Failure {
   if (isFailure(error, ...kinds)) return error;
   throw error;

@@ -2,7 +2,7 @@ import type { CodedProblem, EtcdSpec, HostSpec, Scheme } from "../../config";
 import type { Bootstrap, HostFile, Tool, UnitPlace } from "../../manifests";
 import type { CertificateStore, LeafSecret, LivePod, LockPort, SecretMaterial } from "./platform";
 
-/** What `pulumi destroy` leaves next to a member's data, so that an update can start from it. */
+/** The marker that `pulumi destroy` leaves next to a member's data, so that a later update can start from that data. */
 export interface KeptData {
   /** Name of the cluster. */
   name: string;
@@ -10,38 +10,38 @@ export interface KeptData {
   /** `NAME=ADDRESS` of all members. */
   hosts: string[];
   version: string;
-  /** What the member has served to its peers. */
+  /** The scheme that the member served to its peers. */
   scheme: Scheme;
 }
 
 /** The timer that takes snapshots on one host. */
 export interface Schedule {
-  /** The content of its files, one after the other; empty if there are none. */
+  /** The concatenated content of the timer's files. Empty if there are none. */
   files: string;
   isActive: boolean;
-  /** The last words of its last run, if that has failed. */
+  /** The final output of the last run, if that run failed. */
   failure?: string | undefined;
 }
 
-/** What one host has, read from its files: no member needs to run. */
+/** The state of one host. It is read from files, so no member needs to be running. */
 export interface HostFacts {
   name: string;
-  /** Whether somebody else has set its service up. */
+  /** Whether somebody else set up the host's etcd service. */
   isForeign: boolean;
   isInstalled: boolean;
-  /** Whether somebody has replaced the installed service file with their own. */
+  /** Whether somebody has replaced the installed unit file with their own. */
   isOverwritten?: boolean;
-  /** Whether it has the next service file. */
+  /** Whether the host has the next unit file. */
   hasTemplate: boolean;
-  /** Whether it has etcd's log. A member that cannot join leaves an empty database, but no log. */
+  /** Whether the host has an etcd write-ahead log. A member that cannot join leaves an empty database, but no log. */
   hasData: boolean;
-  /** The same for the folder of its service, if the config has another one. */
+  /** Like `hasData`, for the service's data directory if the config specifies a different one. */
   hasDataElsewhere?: boolean;
   /** In hexadecimal; absent if there is no log, or it cannot be read. */
   clusterId?: string | undefined;
-  /** Of the member that has written the log, in the same form. */
+  /** The ID of the member that wrote the log, in the same form as `clusterId`. */
   memberId?: string | undefined;
-  /** The names of the copies that trials have left here. */
+  /** The names of the data copies that test restores have left on this host. */
   copies: string[];
   schedule: Schedule;
   /** Whether an update has taken the Lease on this host. */
@@ -53,7 +53,7 @@ export interface HostFacts {
   kept?: KeptData | undefined;
 }
 
-/** A folder in which files of a member are missing. */
+/** A directory that is missing some of a member's files. */
 export interface LostFolder {
   host: string;
   path: string;
@@ -61,29 +61,29 @@ export interface LostFolder {
   source?: string;
 }
 
-/** A value for an argument of the program. In the path, an object stands for the entry of a list that has its fields. */
+/** A value for one of the program's arguments. An object in the path selects the list entry with matching fields. */
 export type ArgumentEdit = [path: (string | number | Record<string, string>)[], value: unknown, when?: "unless set"];
 
 export interface TakeoverProblem extends CodedProblem {
-  /** The arguments that solve it, if any do. */
+  /** Argument changes that fix the problem, if any. */
   edits?: ArgumentEdit[];
 }
 
-/** What a takeover of running members keeps and changes. */
+/** What the adoption of running members keeps and changes. */
 export interface Takeover {
-  /** Why members cannot be taken over as they are. */
+  /** Why the members cannot be adopted as they are. */
   problems: TakeoverProblem[];
-  /** Lines for the preview: what stays, and the flags that change. */
+  /** Lines for the preview: what stays the same, and which flags change. */
   notes: string[];
-  /** What is not kept. */
+  /** Warnings about what the adoption does not keep. */
   warnings?: string[];
-  /** The names that the members' flags demand of certificates, for those that the program issues. */
+  /** The names that the members' flags require in certificates. Applies to certificates that the program issues. */
   requiredNames?: ArgumentEdit[];
-  /** What the members' programs say, by host. */
+  /** The versions that the members' binaries report, by host. */
   versions?: Record<string, string>;
 }
 
-/** A certificate that a host had before its takeover, and that other programs may still read. */
+/** A certificate that a host had before its adoption, and that other programs may still read. */
 export interface FormerCertificate {
   host: string;
   path: string;
@@ -91,38 +91,38 @@ export interface FormerCertificate {
   certificate: string;
 }
 
-/** Work on hosts that Kubernetes does by itself. */
+/** Operations on hosts that Kubernetes would perform by itself. */
 export interface HostsPort {
-  /** Throws, with a line for each host, unless all answer. */
+  /** Throws unless all hosts respond. The error has one line per host. */
   survey(): Promise<HostFacts[]>;
-  /** The version of the etcd that each host would start, by the host's name. Hosts whose binary does not tell are absent. */
+  /** The etcd version that each host would start, by host name. Omits hosts whose binary reports no version. */
   binaryVersions(): Promise<Record<string, string>>;
   /** Starts these members, whose hosts have a template but no service yet, as a StatefulSet's controller would. */
   start(names: string[]): Promise<void>;
-  /** Sets annotations of the workload that no template has. Those of the last call are removed. */
+  /** Sets workload annotations that are not part of any template. Replaces those of the previous call. */
   annotate(annotations: Record<string, string>): Promise<void>;
-  /** The member on a machine that the config has dropped; undefined if that does not answer. */
+  /** The member on a host that was removed from the config. Undefined if the host does not respond. */
   formerPod(host: Pick<HostSpec, "name">): Promise<LivePod | undefined>;
   writeBootstrap(names: string[], data: Bootstrap): Promise<void>;
   writeOwner(names: string[], owner: string): Promise<void>;
-  /** Leaves each mark next to the data of its member. */
+  /** Writes each marker next to its member's data. */
   keep(marks: KeptData[]): Promise<void>;
   forgetKept(names: string[]): Promise<void>;
-  /** Services and files of others that an installation would replace, or mix with its own. */
+  /** Existing services and files that an installation would replace, or mix with its own. */
   occupied(): Promise<TakeoverProblem[]>;
-  /** The takeover of members that somebody else has set up; undefined if there are none, or if it was not asked for. */
+  /** Plans the adoption of members that somebody else set up. Undefined if there are none, or `adopt` is not set. */
   takeover(spec: EtcdSpec): Promise<Takeover | undefined>;
-  /** The certificates in the folders from which a member that somebody else had set up has read its own. */
+  /** The certificates in the directories from which an adopted member used to read its own certificates. */
   formerCertificates?(): Promise<FormerCertificate[]>;
-  /** Certificates, CAs and the copied etcd, if somebody has deleted them on a host whose member needs them. */
+  /** Directories of certificates, CAs or the copied etcd binary that were deleted on a host whose member needs them. */
   lostFolders(): Promise<LostFolder[]>;
-  /** Copies these folders from where they still are. */
+  /** Restores these directories from a remaining copy. */
   restoreFolders(lost: LostFolder[]): Promise<void>;
 }
 
 /** On hosts the update itself installs and removes the certificates. */
 export interface HostsCertificates extends CertificateStore {
-  /** Undefined unless all other hosts have the same. */
+  /** Undefined unless all hosts, apart from those in `except`, have the same certificate. */
   leafOnAll(name: string, except?: string[]): Promise<SecretMaterial | undefined>;
   writeLeafOn(hosts: string[], leaf: LeafSecret): Promise<void>;
   removeLeaf(name: string): Promise<void>;
@@ -133,10 +133,10 @@ export interface HostsLock extends LockPort {
   remove(): Promise<void>;
 }
 
-/** Data that is restored into a folder of its own, where an etcd runs on it. */
+/** A test restore: data is restored into a separate directory, and an etcd runs on it. */
 export interface HostTrial {
   host: string;
-  /** Path of a snapshot, or the name of an earlier copy. Absent: the data of the host's member. */
+  /** The path of a snapshot, or the name of an existing copy. If absent, the data of the host's member is used. */
   from: { snapshot: string } | { copy: string } | undefined;
   /** Name of the copy. */
   into: string;
@@ -144,32 +144,32 @@ export interface HostTrial {
   clientCa: string;
 }
 
-/** How a program has failed. */
+/** How a program failed. */
 export interface ProgramExit {
   code: number;
-  /** For people. */
+  /** Human-readable. */
   reason: string;
-  /** `surroundings`: it was killed, never ran, or lacked memory, quota or access to its files. */
+  /** `surroundings`: the program was killed, never ran, or lacked memory, quota or access to its files. */
   cause?: "no-space" | "surroundings" | "wrong-checksum" | "no-checksum";
 }
 
-/** What Jobs do on Kubernetes. The calls that run etcd's tools take as long as these. */
+/** The equivalent of the Jobs on Kubernetes. A call that runs one of etcd's tools blocks until the tool exits. */
 export interface SnapshotsPort {
-  /** A line for each tool of etcd that is missing. */
+  /** One line for each etcd tool that is missing. */
   missingTools(tools: Tool[]): Promise<string[]>;
-  /** The names of the snapshots in a folder, by host. */
+  /** The names of the snapshots in a directory, by host. */
   list(directory: string): Promise<Record<string, string[]>>;
-  /** Runs a script of `snapshotScript`. */
+  /** Runs a script generated by `snapshotScript`. */
   take(host: string, script: string): Promise<void>;
-  /** Without files, the timer is removed. */
+  /** If `files` is empty, removes the timer. */
   schedule(host: string, files: HostFile[]): Promise<void>;
-  /** Returns how the data was rejected, if it was. Otherwise an etcd starts, as the pod `trialPod(host)`. */
+  /** Returns the failure if the data was rejected. Otherwise starts an etcd, addressed as the pod `trialPod(host)`. */
   startTrial(trial: HostTrial): Promise<ProgramExit | undefined>;
   trialPod(host: string): string;
-  /** Undefined as long as that etcd runs. */
+  /** Undefined while the test restore's etcd is running. */
   trialExit(host: string): Promise<ProgramExit | undefined>;
-  /** Ends the trials on all hosts, and deletes these copies. */
+  /** Stops the test restores on all hosts, and deletes these copies. */
   endTrials(copies: string[]): Promise<void>;
-  /** Makes a copy the data of the host's member. `flags`: those of `writeFlags`. */
+  /** Installs a copy as the data of the host's member. `flags` comes from `writeFlags`. */
   write(host: string, copy: string, flags: string[]): Promise<void>;
 }

@@ -15,7 +15,7 @@ export type * from "./report";
 export type * from "./step";
 export type * from "./tls";
 
-/** State of a cert-manager Issuer or ClusterIssuer, as far as decisions need it. */
+/** The parts of a cert-manager Issuer's or ClusterIssuer's state that the engine needs. */
 export interface LiveIssuer {
   ready: boolean;
   reason?: string;
@@ -37,19 +37,19 @@ export interface Right {
   /** Plural, with its subresource: `pods/eviction`. */
   resource: string;
   verb: string;
-  /** Absent: the right is needed in the whole cluster. */
+  /** If absent, the permission is needed cluster-wide. */
   namespace?: string;
 }
 
-/** An object, with what the adapter has read from its logs and messages. */
+/** An object, plus the information that the adapter parsed from its logs and messages. */
 export interface Listed extends KubeObject {
-  /** Of a Pod: the containers that have failed and do not run again, by name. */
+  /** For a Pod: the containers that failed and are not running again, by name. */
   exits?: Record<string, ProgramExit>;
-  /** Of a warning Event. */
+  /** For a warning Event. */
   rejection?: ApiRejection;
 }
 
-/** Fields as a tree, in the format `FieldsV1`. */
+/** A tree of fields in the `FieldsV1` format. */
 export interface FieldSet {
   [key: string]: FieldSet;
 }
@@ -64,13 +64,13 @@ export interface ManagedFields {
   fieldsV1: FieldSet;
 }
 
-/** `null` removes a name. */
+/** `null` removes a key. */
 export type MetadataPatch = Partial<Record<"labels" | "annotations", Record<string, string | null>>>;
 
-/** Which workload is meant, and what its Events are labelled with. */
+/** Identifies a workload, and provides the labels for its Events. */
 export type WorkloadPlace = Pick<EtcdSpec, "name" | "namespace" | "workload" | "commonMetadata">;
 
-/** Pods and workloads are left to `stopMember`, and claims to `deleteData`. */
+/** Only `stopMember` deletes pods and workloads, and only `deleteData` deletes PVCs. */
 type DeletableKind = "Secret" | "Lease" | "Job" | "CertificateRequest" | RemovableKind;
 
 /** The kinds that a config can add to a cluster and remove again, and that hold no data. */
@@ -90,22 +90,22 @@ export type RemovableKind = (typeof REMOVABLE_KINDS)[number];
 /** Kubernetes, as the engine sees it. Every method may throw `Failure`. */
 export interface KubePort {
   /**
-   * The time of the API server, in milliseconds since 1970; `undefined` if it does not tell it. Throws
-   * a `Failure` of the kind `unreached`, with the server's address if the server does not answer.
+   * The API server's time, in milliseconds since 1970, or `undefined` if it reports none. If the server does not
+   * respond, throws an `unreached` `Failure` that includes its address.
    */
   ping(): Promise<number | undefined>;
   /** The minor release of Kubernetes, such as 33. */
   release(): Promise<number>;
   /** Replaces the field managers of an object, unless it has changed since it was read. */
   setManagers(object: KubeObject, managers: ManagedFields[]): Promise<void>;
-  /** Returns the rights that the API server would refuse. */
+  /** Returns the permissions that the API server would deny. */
   missingRights(rights: Right[]): Promise<Right[]>;
   /** Whether the API server serves this kind (CRD present). */
   serves(apiVersion: string, kind: string): Promise<boolean>;
   workload(spec: EtcdSpec): Promise<LiveWorkload | undefined>;
   /** Pods that the workload owns, by ordinal. */
   pods(spec: EtcdSpec): Promise<LivePod[]>;
-  /** Server-side apply, forced, under the field manager `pulumi-etcd`. In a dry run, a pod with an owner counts as new. */
+  /** Forced server-side apply as the `pulumi-etcd` field manager. A dry run treats a pod with an owner as new. */
   apply<T extends KubeObject>(object: Unscaled<T>, options?: ApplyOptions): Promise<KubeObject>;
   get(apiVersion: string, kind: string, namespace: string | undefined, name: string): Promise<KubeObject | undefined>;
   list(
@@ -114,7 +114,7 @@ export interface KubePort {
     namespace: string | undefined,
     labelSelector?: string,
     fieldSelector?: string,
-    /** For a search: the list may end soon after the first such object. */
+    /** For searches: listing may stop soon after the first object that matches. */
     isEnough?: (object: KubeObject) => boolean,
   ): Promise<Listed[]>;
   /** Fails with `Conflict` if an object of that name exists. */
@@ -124,11 +124,11 @@ export interface KubePort {
   /** Replaces the status through the status subresource; fails with `Conflict` if the object has changed since. */
   replaceStatus(object: KubeObject): Promise<void>;
   delete(apiVersion: string, kind: DeletableKind, namespace: string | undefined, name: string): Promise<void>;
-  /** A dry run of an eviction. Fails if anything but a disruption budget would refuse. */
+  /** A dry run of an eviction. Fails if anything other than a disruption budget would block it. */
   tryEviction(namespace: string, pod: string): Promise<void>;
-  /** Does nothing if the pod is gone: the next pod starts with the present content of its mounts. */
+  /** Does nothing if the pod is gone, because the next pod starts with the current content of its mounts. */
   annotatePod(namespace: string, pod: string, annotations: Record<string, string>): Promise<void>;
-  /** Changes single labels and annotations, whichever field manager has set them. Does nothing if the object is gone. */
+  /** Changes individual labels and annotations, whichever field manager set them. Does nothing if the object is gone. */
   patchMetadata(object: KubeObject, patch: MetadataPatch): Promise<void>;
   configMapData(namespace: string, name: string): Promise<Record<string, string> | undefined>;
   secretMaterial(namespace: string, name: string): Promise<SecretMaterial | undefined>;
@@ -137,18 +137,18 @@ export interface KubePort {
 
 export interface Clock {
   /**
-   * The time of the API server or of the hosts, or of this machine if they do not tell it; in milliseconds since 1970.
-   * For timestamps, and to judge whether certificates are valid.
+   * The time on the API server or the hosts, or on this machine if they report none, in milliseconds since 1970. Used
+   * for timestamps and to check whether certificates are valid.
    */
   now(): number;
   /**
-   * This machine's clock, in milliseconds since 1970. It may be wrong, and may be set at any moment. The TLS library
-   * judges the members' certificates by it.
+   * This machine's clock, in milliseconds since 1970. It may be wrong, and may be adjusted at any moment. The TLS
+   * library uses it to validate the members' certificates.
    */
   machine(): number;
   /** Milliseconds since an arbitrary moment, for durations and deadlines. It never goes back. */
   monotonic(): number;
-  /** How much of that time was spent waiting for the user, who may take days to merge a commit. No deadline counts it. */
+  /** How much of that time was spent waiting for the user, who may take days to merge a commit. Deadlines exclude it. */
   paused?(): number;
   sleep(ms: number): Promise<void>;
 }
@@ -186,8 +186,8 @@ export interface WorkloadEvent {
 /** Events in Kubernetes, which `kubectl describe` shows for the workload. */
 export interface EventPort {
   /**
-   * Never fails, and ends after some seconds: an Event that cannot be written must not disturb the update. Does nothing
-   * if there is no workload.
+   * Never fails, and gives up after a few seconds, because an Event that cannot be written must not disturb the update.
+   * Does nothing if there is no workload.
    */
   write(place: WorkloadPlace, event: WorkloadEvent): Promise<void>;
 }
@@ -202,7 +202,10 @@ interface CommonPorts {
   events?: EventPort;
 }
 
-/** The engine makes its `PlatformPorts` from `kube`, which also has what only Kubernetes has: volumes, Jobs, RBAC, cert-manager. */
+/**
+ * The engine builds its `PlatformPorts` from `kube`, which also covers the Kubernetes-only features: volumes, Jobs,
+ * RBAC and cert-manager.
+ */
 export interface KubePorts extends CommonPorts {
   kube: KubePort;
 }
@@ -212,7 +215,7 @@ export interface HostsPorts extends CommonPorts, PlatformPorts {
   lock: HostsLock;
   hosts: HostsPort;
   snapshots: SnapshotsPort;
-  /** The user as whom calls sign in, if the program has the password of root. */
+  /** The user that calls authenticate as, if the program supplies the root password. */
   root?: EtcdUser | undefined;
 }
 

@@ -1,7 +1,7 @@
 import type { Alias, EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 
-/** What an update needs wherever the members run. */
+/** The ports that an update needs on every platform. */
 export interface PlatformPorts {
   members: MembersPort;
   certificates: CertificateStore;
@@ -26,29 +26,29 @@ export interface LiveWorkload {
   declared?: KubeObject | undefined;
 }
 
-/** Why etcd has ended. */
+/** Why etcd exited. */
 export type ExitCause =
-  /** It has no data, and was not let into the cluster. A new member ends so until its peers can resolve its name. */
+  /** The member has no data, and could not join. A new member exits like this until its peers can resolve its name. */
   | "not-joined"
-  /** Its data is gone, and the cluster knows it as a member that had some. */
+  /** The member's data is gone, but the cluster knows that it had data. */
   | "lost-data"
   | "log-of-3.5"
   | "v2-data"
   | "older-than-cluster"
   | "incompatible-version"
   | "full-volume"
-  /** The check at its start has found a peer with other data. Either can be the damaged one. */
+  /** The initial corruption check found a peer with different data. Either member may be the damaged one. */
   | "data-differs"
   | "other";
 
-/** Evidence from a pod or unit that a member is not merely slow, or out of reach. */
+/** Evidence from a pod or unit that a member is failing, rather than just slow or unreachable. */
 export interface StartFailure {
   kind: "image" | "memory" | "crash" | "config" | "node" | "volume";
-  /** In one line, and without the member's name. */
+  /** One line, without the member's name. */
   cause: string;
-  /** Whether the process has ended several times. */
+  /** Whether the process has exited several times. */
   repeats?: true;
-  /** Whether etcd itself serves, and another container fails. */
+  /** Whether etcd itself is serving and another container is failing. */
   isSidecar?: true;
 }
 
@@ -62,33 +62,37 @@ export interface LivePod {
   createdAt?: number | undefined;
   /** Whether the pod is being deleted. */
   terminating: boolean;
-  /** Whether it is being deleted, but its node still reports it as ready: it may still have clients. */
+  /** Whether the pod is being deleted, but its node still reports it as ready, so it may still have clients. */
   stopping?: true;
   annotations: Record<string, string>;
-  /** The name for which its server certificate is verified, if that is not the member's own name. */
+  /** The name to verify the server certificate against, if that is not the member's own name. */
   host?: string;
-  /** Why the pod is not running, in Kubernetes' words, such as `ImagePullBackOff: ...`. For people: it may quote an old exit. */
+  /**
+   * Why the pod is not running, as Kubernetes reports it, such as `ImagePullBackOff: ...`. Only for display, because it
+   * may quote an old exit.
+   */
   trouble?: string;
-  /** Whether etcd's process runs now. */
+  /** Whether the etcd process is currently running. */
   running?: true;
-  /** Why etcd has ended. Absent as soon as it runs again. */
+  /** Why etcd exited. Absent as soon as it runs again. */
   exit?: ExitCause;
-  /** It stays while a member that keeps crashing runs, and is not ready. */
+  /** Remains set while a crash-looping member is running but not ready. */
   failure?: StartFailure;
-  /** The objects that the pod waits for, because they do not exist. */
+  /** The missing objects that the pod is waiting for. */
   missing?: { kind: "Secret" | "ConfigMap"; name: string }[];
   /** Absent on hosts, and until the pod is scheduled. */
   node?: string;
   /** Only on hosts: the free space for its data directory, in bytes. */
   freeBytes?: number;
   /**
-   * Only on hosts: why a member with another unit than the package's cannot take part in a rolling restart. `expired`: so have its
-   * certificates. `overwritten`: an installer has replaced the unit with one that the other members cannot work with.
+   * Only on hosts: why a member whose unit was not written by this package cannot take part in a rolling restart.
+   * `expired`: its certificates have expired. `overwritten`: an installer replaced the unit with one that the other
+   * members cannot work with.
    */
   stranded?: "expired" | "overwritten";
-  /** Whether its first process runs, and has never been ready. */
+  /** Whether the member's first process is running and has never been ready. */
   starting?: true;
-  /** Only in a preview, after a planned restart: the annotations of the pod that still runs, and answers calls. */
+  /** Only in a preview, after a planned restart: the annotations of the pod that is still running and answers calls. */
   presentAnnotations?: Record<string, string>;
 }
 
@@ -98,26 +102,26 @@ export interface SecretMaterial {
   ca?: string;
 }
 
-/** Which cluster is meant. */
+/** Identifies a cluster. */
 export type Named = Pick<EtcdSpec, "name" | "namespace">;
 
-/** Rules out an object whose number of replicas the caller has set, because a lower one stops members. */
+/** Rejects an object that sets `replicas`, because a lower number would stop members. */
 export type Unscaled<T> = T extends { spec?: infer Spec } ? ("replicas" extends keyof Spec ? never : T) : T;
 
 /** The members' processes: pods, or systemd services. */
 export interface MembersPort {
-  /** Their time, in milliseconds since 1970; undefined if they do not tell it. Throws if they cannot be reached. */
+  /** The platform's time, in milliseconds since 1970, or undefined if it reports none. Throws if it is unreachable. */
   ping(): Promise<number | undefined>;
   workload(spec: EtcdSpec): Promise<LiveWorkload | undefined>;
   /** By ordinal. */
   pods(spec: EtcdSpec): Promise<LivePod[]>;
-  /** Sets what members start with from now on. None restarts because of it. */
+  /** Sets the template that members use from their next start. Restarts no member. */
   setTemplate<T extends KubeObject>(workload: Unscaled<T>): Promise<void>;
   /** The bootstrap settings that all members share. Absent if each has its own. */
   bootstrap?(cluster: Named): Promise<Record<string, string> | undefined>;
 }
 
-/** A leaf under its name: that of a Secret, or of a folder on every host. */
+/** A certificate, with the name of the Secret, or of the directory on every host, that stores it. */
 export interface LeafSecret {
   secretName: string;
   /** Name of the certificate that the Secret is for, from `certificateName`. */
@@ -126,20 +130,20 @@ export interface LeafSecret {
   annotations?: Record<string, string>;
 }
 
-/** The leaves and the trust bundle that members read. */
+/** The certificates and the trust bundle that members read. */
 export interface CertificateStore {
   leaf(cluster: Named, name: string): Promise<SecretMaterial | undefined>;
-  /** In one step: members see either the old content or the new one. `seed`: it is a placeholder. */
+  /** Atomic: members see either the old content or the new. `seed` marks the certificate as a placeholder. */
   writeLeaf(cluster: Named, leaf: LeafSecret, component?: "certificate" | "seed"): Promise<void>;
-  /** The trust bundle, and the earlier revisions that members may still run with. */
+  /** The trust bundle, and the previous revisions that members may still be running with. */
   bundle(cluster: Named): Promise<Record<string, string> | undefined>;
-  /** Takes what `renderTrustBundle` makes. */
+  /** Takes the result of `renderTrustBundle`. */
   writeBundle(cluster: Named & Pick<EtcdSpec, "tls">, bundle: KubeObject): Promise<void>;
-  /** The second copy of the bundle. Absent if each member has one. */
+  /** The backup copy of the bundle. Absent if each member has its own copy. */
   bundleCopy?(cluster: Named): Promise<Record<string, string> | undefined>;
-  /** The names of the leaves that these members read. Absent if all read those of the template. */
+  /** The names of the certificates that these members read. Absent if all members read the ones in the template. */
   mounted?(cluster: Named, members: string[]): Promise<[string, Alias][]>;
-  /** Brings new content to these pods now. Absent if members read the files themselves. */
+  /** Makes these pods pick up new content immediately. Absent if members read the files directly. */
   refresh?(cluster: Named, pods: string[], time: string): Promise<void>;
 }
 
@@ -152,7 +156,7 @@ export interface LockPort {
 
 /** The text of the ledger. */
 export interface LedgerStore {
-  /** `place`: where it is, for people. */
+  /** `place`: a human-readable description of where the ledger is stored. */
   read(cluster: Named): Promise<{ text: string | undefined; place: string }>;
   /** `inUse`: the snapshot that retention must keep. */
   write(cluster: Named, text: string, inUse: string | undefined): Promise<void>;

@@ -1,25 +1,25 @@
 import type { PlanStep } from "./step";
 
-/** A step that has begun or is finished. */
+/** A step that has started or finished. */
 export interface StepReport {
   step: PlanStep;
-  /** The number of its rolling restart within the update, from 1. */
+  /** The 1-based number of the step's rolling restart within the update. */
   count?: number | undefined;
-  /** Of a restart that begins: the member's place in the order, from 1. */
+  /** When a restart begins: the member's 1-based position in the restart order. */
   place?: { turn: number; of: number };
   /** The result of a finished step, such as `serving again after 3.1 s`. */
   detail?: string;
 }
 
 export interface ReportPort {
-  /** Only steps that take long announce themselves. */
+  /** Called only for long-running steps. */
   begin?(report: StepReport): void;
   /** A step is finished. */
   step(report: StepReport): void;
-  /** Shows what the update waits for, until the next call. It is not recorded. */
+  /** Shows what the update is waiting for, until the next call. The line is not recorded. */
   progress?(line: string): void;
   /** For a line that the user must not miss. */
   warn?(line: string): void;
-  /** A warning that ends with code, whose lines are never broken. */
+  /** A warning that ends with a code snippet, whose lines are never wrapped. */
   warnWithCode?(line: string, code: string[]): void;
 }

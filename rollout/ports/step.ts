@@ -2,7 +2,10 @@ import type { EtcdSpec, IssuerRef, Minor } from "../../config";
 import type { Stage } from "../../manifests";
 import type { AccountChange } from "./etcd";
 
-/** One step of an update. It has no text: plan/display.ts has the words for people, and plan/recorded.ts those of outputs and Events. */
+/**
+ * One step of an update, as plain data. plan/display.ts has the text for display, and plan/recorded.ts has the strings
+ * for outputs and Events.
+ */
 export type PlanStep = Affects &
   (
     | RollingStep
@@ -15,13 +18,13 @@ export type PlanStep = Affects &
 
 interface Affects {
   member?: string;
-  /** Instead of `member`, if the step concerns several. */
+  /** Set instead of `member` if the step affects several members. */
   members?: string[];
-  /** Number of voters at this step, if the member is one of them while it is away. */
+  /** The number of voters at this step, if the member still counts as one while it is unavailable. */
   voters?: number;
-  /** Whether the result of the step may call for restarts that are not in the plan. */
+  /** Whether the result of the step may require restarts that are not in the plan. */
   mayRestart?: boolean;
-  /** Whether its volumes are data directories. */
+  /** Whether the step's volumes are data directories on hosts. */
   onHosts?: boolean;
 }
 
@@ -29,9 +32,9 @@ export type MoveLeader = { kind: "move-leader"; member: string; successor: strin
 
 /** One restart of every member, one at a time. */
 export interface RollingRestart {
-  /** Absent if it only brings the members to the config. */
+  /** Absent if the rolling restart only applies the config. */
   reason?: "trust-new-ca" | "mount-new-secrets" | "drop-old-ca" | "repair" | undefined;
-  /** Adding or removing TLS takes two in a row. */
+  /** Adding or removing TLS takes two consecutive rolling restarts. */
   number: number;
   of: number;
   to: Stage;
@@ -46,9 +49,9 @@ export type RollingStep = RestartAction & {
   during: "rolling-restart";
   rolling: RollingRestart;
   purposes?: Purpose[];
-  /** Whether the other members cannot serve meanwhile, as in some repairs. */
+  /** Whether the other members cannot serve during the restart, as in some repairs. */
   pauses?: boolean;
-  /** Whether the member serves nothing anyway. All such members restart together. */
+  /** Whether the member is already not serving. All such members restart together. */
   isDown?: boolean;
 };
 
@@ -62,7 +65,10 @@ export type Purpose =
   | { kind: NonNullable<RollingRestart["reason"]> }
   | { kind: "admit-names" | "prepare" | "take-over" | "load-bundle" | "config" | "finish" | "revive" };
 
-/** A new member is added as a learner, started, and promoted when it has caught up. One that leaves is removed, and then stopped. */
+/**
+ * A new member is added as a learner, started, and promoted once it has caught up. A leaving member is removed and then
+ * stopped.
+ */
 export type SizeStep = { kind: "add" | "start" | "promote" | "remove" | "stop"; member: string } | MoveLeader;
 
 export type ReplacementStep =
@@ -94,7 +100,7 @@ export interface RestoreStep {
   /** The snapshot or member, as the config names it. */
   source: string;
   members: string[];
-  /** A new cluster has no clients to keep waiting, and no data to lose. */
+  /** A new cluster has no clients to interrupt, and no data to lose. */
   isNewCluster?: boolean;
 }
 
@@ -104,13 +110,13 @@ export type MaintenanceStep =
   | { kind: "disarm" }
   | MoveLeader;
 
-/** A step that is no part of a longer sequence. */
+/** A step that is not part of a longer sequence. */
 export type SingleStep = { during?: undefined } & (
   | TlsStep
   | VersionStep
   | HostStep
   | { kind: "take-snapshot" | "add-peer-services" | "drop-peer-services" }
-  /** `stops`: whether the failed attempt has left a workload. */
+  /** `stops`: whether the failed attempt left a workload behind. */
   | { kind: "start-over"; stops: boolean }
   | { kind: "discard-claims"; claims: string[] }
   | { kind: "decline"; request: string }
@@ -125,7 +131,7 @@ export type VersionStep =
 type TlsStep =
   | { kind: "ask-issuer"; issuer: IssuerRef }
   | { kind: "ask-chain"; issuer: IssuerRef; subject: string }
-  /** A renewed CA has the subject of the old one, so these say which certificate is meant. */
+  /** A renewed CA has the same subject as the old one, so `isRenewed` and `validUntil` identify the certificate. */
   | { kind: "add-ca"; subject: string; isRenewed: boolean }
   | { kind: "drop-ca"; subject: string; validUntil?: number | undefined }
   | { kind: "reissue" | "restore-certificate"; certificate: string }
@@ -148,7 +154,7 @@ type HostStep =
   | { kind: "adopt"; owner: string }
   | { kind: "install"; member: string; hasData: boolean }
   | { kind: "uninstall"; member: string; address: string }
-  /** Without a folder: those that the update creates. */
+  /** Without `folder`, installs the certificates that the update creates. */
   | { kind: "install-certificate"; folder?: string }
   | { kind: "restore-files"; host: string; path: string }
   | { kind: "set-timer" | "remove-timer"; hosts: string[] }

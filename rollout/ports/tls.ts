@@ -2,17 +2,17 @@ import type { ClientCredentials } from "./etcd";
 import type { SecretMaterial } from "./platform";
 
 export interface HandshakeFault {
-  /** Whose certificate is to blame. */
+  /** Whose certificate is at fault. */
   of: "server" | "client";
-  /** In the words of the TLS library. */
+  /** The TLS library's message. */
   why: string;
 }
 
-/** The TLS library with which the engine connects to members. Its rules are not those of etcd. */
+/** The TLS library that the engine uses to connect to members. Its rules differ from etcd's. */
 export interface TlsPort {
   /**
-   * Connects to a server in this process. Host names are not compared, and the server accepts every client: that is judged
-   * by etcd's rules. Without a server, the credentials are only loaded.
+   * Connects to an in-process server. Host names are not verified, and the server accepts every client, because those
+   * checks follow etcd's rules instead. Without `server`, only loads the credentials.
    */
   tryHandshake(server: SecretMaterial | undefined, client: ClientCredentials): Promise<HandshakeFault | undefined>;
 }

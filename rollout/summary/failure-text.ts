@@ -1,7 +1,7 @@
 import { ConfigError, describeProblem, withCode } from "../../config";
 import { codeOf, Refusal } from "../cluster";
 
-/** The message of an error with its code and its section of the runbook. Each problem of a refusal has its own. */
+/** An error's message with its code and runbook section. For a `Refusal`, each problem gets its own code and section. */
 export function failureText(error: unknown): string {
   if (error instanceof ConfigError) return error.message;
   if (!(error instanceof Refusal))

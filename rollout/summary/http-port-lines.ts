@@ -2,8 +2,8 @@ import { type EtcdSpec, electionTimes } from "../../config";
 import type { Findings } from "../update";
 
 /*
- * A member that stops drains its gRPC port first, for as long as a stream is open or up to its request timeout. A separate HTTP
- * port stays open meanwhile, without a backend. No flag of etcd changes that order.
+ * A stopping member first drains its gRPC port, until all streams are closed or its request timeout passes. During that
+ * time, a dedicated HTTP port stays open without a backend. No etcd flag changes this order.
  */
 
 /** The line for a plan that stops members with `settings.httpPort`. */
@@ -12,7 +12,7 @@ export function httpPortRisks({ steps }: Findings, previous: EtcdSpec | undefine
   return previous && stops && hasOwnHttpPort(previous) ? [`HTTP clients must retry: ${failure(previous)}`] : [];
 }
 
-/** The line for a config that turns the key on, also for a new cluster. */
+/** The line for a config that turns `settings.httpPort` on, including for a new cluster. */
 export function httpPortNotes(previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
   if (!hasOwnHttpPort(spec) || (previous && hasOwnHttpPort(previous))) return [];
   return [`keep etcd:settings.httpPort only if your clients use gRPC, or retry: ${failure(spec)}`];

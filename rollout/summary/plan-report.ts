@@ -2,8 +2,8 @@ import type { PlanStep } from "../plan";
 
 /** Where a preview prints. */
 export interface PlanReport {
-  /** `steps`: those that the lines describe. */
+  /** `steps`: the steps that the lines describe. */
   plan(lines: string[], steps?: PlanStep[]): void;
-  /** `afterwards`: what the summary of an update says instead. */
+  /** `afterwards`: the text that replaces the warning in the summary of an update. */
   warn(line: string, afterwards?: string): void;
 }

@@ -25,11 +25,14 @@ export function summarizePlan(plan: Findings, previous: EtcdSpec | undefined, sp
   return { ...plan, warnings, cost: plan.isPartial ? { ...cost, mayBeMore: true } : cost };
 }
 
-/** Keys that can cut off clients in ways that a preview does not look for. */
+/** Config keys that can lock out clients in ways that a preview does not check. */
 const UNJUDGED =
   /^(auth|networkPolicy|service(?!\.(stable(Peers|Endpoints)|labels))|migrate|extraArgs|tls\..*\.commonName)\b/;
 
-/** The preview as people read it: who is affected, what changes, the steps in their order, and the cost. `sketch`: see `AwaitingInputs`. */
+/**
+ * The text of the preview: who is affected, what changes, the steps in order, and the cost. `sketch`: see
+ * `AwaitingInputs`.
+ */
 export function summaryLines(
   plan: PlanSummary,
   previous: EtcdSpec | undefined,
@@ -58,7 +61,7 @@ function headline({ steps, cost }: PlanSummary): string {
   if (steps.some(({ kind }) => kind === "start-over")) return "the cluster is created again";
   const all = rollingRestartsIn(steps);
   const count = all.filter(([first]) => first!.rolling.reason !== "repair").length;
-  // A member that is between two crashes has no step yet.
+  // A member that is running between two crashes has no restart step yet.
   const isRepair = steps.some((step) => step.during === "rolling-restart" && step.rolling.reason === "repair");
   const restarts = `${count} rolling restart${count > 1 ? "s" : ""}`;
   const then = count > 0 ? `, then ${restarts}` : "";
@@ -107,7 +110,7 @@ function clientLines(plan: PlanSummary, previous: EtcdSpec | undefined, spec: Et
   ];
 }
 
-/** What it means that compaction begins or ends. */
+/** Explains the consequences of turning auto-compaction on or off. */
 function historyLines(previous: EtcdSpec, spec: EtcdSpec): string[] {
   const [before, after] = [previous, spec].map((each) => chosenFlags(each)["auto-compaction-retention"]);
   if (before !== undefined && after === undefined)
@@ -118,7 +121,7 @@ function historyLines(previous: EtcdSpec, spec: EtcdSpec): string[] {
   return [`clients can no longer read or watch revisions that are older than ${age}`];
 }
 
-/** Their pods may run where the preview does not look. */
+/** These clients' pods may run somewhere that the preview does not check. */
 function undeclaredClients({ tls }: EtcdSpec): string[] {
   const declared = (tls?.applications ?? []).filter(({ restart, reloads }) => restart?.length || reloads);
   const others = (tls?.clients ?? []).filter(({ alias }) => !declared.some((each) => each.alias === alias));
@@ -128,7 +131,7 @@ function undeclaredClients({ tls }: EtcdSpec): string[] {
 
 function configRisks(previous: EtcdSpec, spec: EtcdSpec): string[] {
   const changes = diffSpecs(previous, spec).filter(
-    // A certificate that comes or goes renames no user.
+    // Adding or removing a certificate does not rename a user.
     ({ path, old, new: next }) =>
       !path.startsWith("tls.") ||
       (previous.tls && spec.tls && (!path.endsWith("commonName") || (path.includes("[client") && old && next))),
@@ -141,12 +144,15 @@ function configRisks(previous: EtcdSpec, spec: EtcdSpec): string[] {
   return keys.size > 0 ? [`check that your clients work with the change of ${[...keys].join(", ")}`] : [];
 }
 
-/** Clouds configure a load balancer through annotations with a prefix, which can change its address or its reach. */
+/** Cloud providers configure a load balancer through prefixed annotations, which can change its address or exposure. */
 function isMereAnnotation(path: string, { service }: EtcdSpec): boolean {
   return path.startsWith("service.annotations") && !(service?.type === "LoadBalancer" && path.includes("/"));
 }
 
-/** Prints the warnings, loss of data and of access first. An update ends with who has lost access, and not with that warning. */
+/**
+ * Prints the warnings, starting with loss of data and of access. An update's summary replaces a lockout warning with
+ * who lost access.
+ */
 export function printWarnings(
   report: Pick<PlanReport, "warn">,
   { steps, warnings = [], lockouts = [] }: Pick<Findings, "steps" | "warnings" | "lockouts">,

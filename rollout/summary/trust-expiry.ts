@@ -13,15 +13,16 @@ import {
 import type { Clock } from "../ports";
 import type { PlanReport } from "./plan-report";
 
-/** When the trust ends, and when that was found, in milliseconds since 1970. */
+/** When the trust expires, and when that was determined, in milliseconds since 1970. */
 export interface FoundTrustExpiry {
   at: number;
   now: number;
 }
 
 /**
- * A preview reports until when members trust each other without an update; as a warning if an update is due. Returns the outages
- * that are near and that no update prevents. They count as drift, so that an update with nothing else to do fails with them.
+ * In a preview, reports how long members will keep trusting each other without an update, as a warning if an update is
+ * due. Returns the upcoming outages that no update can prevent. They count as drift, so that even an update with
+ * nothing else to do fails on them.
  */
 export async function reportTrustExpiry(
   ports: { clock: Clock; report: PlanReport },
@@ -43,10 +44,10 @@ export async function reportTrustExpiry(
   return found;
 }
 
-/** A weekly job moves the date before the alert fires. */
+/** Early enough that a weekly update moves the stored date before the alert fires. */
 const AHEAD_MS = WARN_MS + 8 * 86_400_000;
 
-/** Whether the stored date, and so the alert, would come too late or without a reason. Other differences are not worth an update. */
+/** Whether the stored date would make the alert fire too late or needlessly. Other differences are not worth an update. */
 export function isStale(stored: string | undefined, found: FoundTrustExpiry | undefined): boolean {
   if (!stored || !found) return false;
   const at = Date.parse(stored);

@@ -14,7 +14,7 @@ const LOCK =
 
 interface UsersRequest {
   previous: EtcdSpec | undefined;
-  /** The plan of the members. */
+  /** The plan for the members. */
   whole: (Findings & { tokens?: TokenWork | undefined }) | undefined;
   isPreview: boolean;
 }
@@ -27,7 +27,7 @@ export async function reportUsers(
 ): Promise<PlanStep[]> {
   const { report } = cluster.ports;
   const steps = found.steps.map(accountStep);
-  // The plan of the members lists what applications need earlier. An update has done that by now.
+  // The members' plan already lists the steps that applications need early. An update has run them by this point.
   const earlier = (isPreview && whole?.steps) || [];
   const left = stepsAfter(earlier, found.steps);
   const { lockout, hitBy } = await found.tokenLoss(left);
@@ -45,7 +45,10 @@ export async function reportUsers(
   return [...steps, ...restarts];
 }
 
-/** The workloads that the plan of the members leaves to this one. After a revert, it may do so for a change that does not come. */
+/**
+ * The workloads whose restart the members' plan leaves to this plan. After a revert, it may defer them for a change
+ * that never happens.
+ */
 async function leftStale(cluster: KubeCluster, work: TokenWork | undefined): Promise<string[]> {
   const { hit = [], restart = [], served = [] } = work ?? {};
   return [...(await readStaleTokens(cluster)), ...hit].filter((ref) => ![...restart, ...served].includes(ref));

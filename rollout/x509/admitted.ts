@@ -1,7 +1,7 @@
 import { admittedNames, type CertificateSpec, canonicalIp, type EtcdSpec, type RuleAndFix } from "../../config";
 import { certificatesOf } from "./certificate";
 
-/** Why members would refuse a client certificate that is issued elsewhere for its names; undefined if they admit it. */
+/** Why members would reject an externally issued client certificate because of its names. Undefined if they accept it. */
 export function unadmitted(
   spec: EtcdSpec,
   { secretName }: Pick<CertificateSpec, "secretName">,
@@ -11,7 +11,7 @@ export function unadmitted(
   const shownBy = (spec.tls?.certificates ?? []).filter((each) => each.secretName === secretName);
   const [leaf] = certificatesOf(pem);
   if (!listed || !leaf || shownBy.every(({ alias }) => alias === "server" || alias === "peer")) return undefined;
-  // As Go's VerifyHostname, which ignores the common name.
+  // Matches Go's VerifyHostname, which ignores the common name.
   const has = (name: string): string | undefined =>
     canonicalIp(name) ? leaf.checkIP(name) : leaf.checkHost(name, { subject: "never", partialWildcards: false });
   if (admittedNames(spec, listed).some(has)) return undefined;

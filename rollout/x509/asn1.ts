@@ -7,12 +7,12 @@ export type Asn1 = typeof X509 & Pick<typeof Schema, "AsnConvert" | "OctetString
 let loaded: Asn1 | undefined;
 
 /**
- * The structures of X.509, and their conversion from and to DER. Loaded on first use: Pulumi waits for the first check, which
- * reads no certificate.
+ * The X.509 structures and their DER converter. Loaded lazily, because Pulumi waits for the first check, which reads no
+ * certificate.
  */
 export function asn1(): Asn1 {
   if (loaded) return loaded;
-  // A project may have several copies of the converter, and only that of the structures has their schemas.
+  // A project may have several copies of the converter. Only the copy that asn1-x509 uses knows its schemas.
   const paths = [dirname(require.resolve("@peculiar/asn1-x509"))];
   const { AsnConvert, OctetString } = require(require.resolve("@peculiar/asn1-schema", { paths })) as typeof Schema;
   loaded = { ...(require("@peculiar/asn1-x509") as typeof X509), AsnConvert, OctetString };

@@ -7,20 +7,20 @@ export function union(...bundles: (string | undefined)[]): string {
   return normalizeTrust(bundles.filter((bundle) => bundle !== undefined).join("\n"));
 }
 
-/** As `union`, without unknown bundles; `undefined` if no bundle has a certificate. */
+/** Like `union`, but skips unknown bundles. Returns `undefined` if no bundle has a certificate. */
 export function unionOfKnown(...bundles: (string | undefined)[]): string | undefined {
   const known = bundles.filter((bundle) => bundle?.includes("BEGIN CERTIFICATE"));
   return known.length > 0 ? union(...known) : undefined;
 }
 
-/** A trust bundle without expired certificates, PEM: no leaf is accepted because of these. */
+/** Removes expired certificates from a PEM trust bundle, since they cannot validate any leaf. */
 export function withoutExpired<Bundle extends string | undefined>(bundle: Bundle, now: number): Bundle {
   if (bundle === undefined) return bundle;
   const left = certificatesOf(bundle).filter(({ validTo }) => Date.parse(validTo) >= now);
   return left.map((certificate) => certificate.toString()).join("") as Bundle;
 }
 
-/** The subjects of the certificates that are in `bundle` and not in `other`, for people. */
+/** The subjects of the certificates that are in `bundle` but not in `other`, for display. */
 export function subjectsBeyond(bundle: string, other: string | undefined): string[] {
   return subjectsOf(certificatesBeyond(bundle, other));
 }

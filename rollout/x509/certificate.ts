@@ -5,7 +5,7 @@ import { type CertificateProfile, profileOf } from "./profile";
 
 const parsed = remembered(String, (block: string) => parse(() => new X509Certificate(block)));
 
-/** A damaged PEM block in a Secret is a fact about the cluster, which a wait may outlast. */
+/** A damaged PEM block in a Secret is cluster state that may get fixed during a wait, so report it as a `Failure`. */
 function parse<T>(read: () => T): T {
   try {
     return read();
@@ -27,7 +27,7 @@ export function certificatesOf(pem: string): X509Certificate[] {
 export function chainsTo(chainPem: string, bundlePem: string): boolean {
   const [leaf, ...intermediates] = certificatesOf(chainPem);
   const anchors = certificatesOf(bundlePem);
-  // A cross-signed CA has several parents. The loop also visits what it adds.
+  // A cross-signed CA has several parents. The loop also visits the entries that it adds.
   const reached = new Set(leaf ? [leaf] : []);
   for (const certificate of reached) {
     if (anchors.some((anchor) => anchor.fingerprint256 === certificate.fingerprint256 || issued(anchor, certificate))) {
@@ -58,7 +58,7 @@ export function issued(issuer: X509Certificate, certificate: X509Certificate): b
 }
 
 /**
- * Whether a certificate was signed with another certificate's key. It is not checked whether that may sign
+ * Whether a certificate was signed with another certificate's key. Does not check whether the issuer may sign
  * certificates.
  */
 export function isSignedBy(issuer: X509Certificate, certificate: X509Certificate): boolean {

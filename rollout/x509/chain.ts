@@ -4,7 +4,7 @@ import { inOneLine } from "./cas";
 import { certificatesOf, isSignedBy, readProfile } from "./certificate";
 import { refusedName } from "./name-constraints";
 
-/** The purpose for which a leaf is shown (RFC 5280, 4.2.1.12). */
+/** The purpose for which a leaf is presented (RFC 5280, 4.2.1.12). */
 export type Purpose = "server auth" | "client auth";
 
 export interface ChainTerms {
@@ -33,17 +33,17 @@ const WEAK = [
   "1.2.840.10045.4.1",
 ];
 
-/** Those that it accepts, besides RSA-PSS: SHA-256, SHA-384 and SHA-512 with RSA or ECDSA, and Ed25519. */
+/** Signature algorithms that Go accepts besides RSA-PSS: SHA-256, SHA-384 and SHA-512 with RSA or ECDSA, and Ed25519. */
 const SUPPORTED = /^(1\.2\.840\.113549\.1\.1\.1[123]|1\.2\.840\.10045\.4\.3\.[234]|1\.3\.101\.112)$/;
 const RSA_PSS = "1.2.840.113549.1.1.10";
-/** Go wants one of these three hashes for both message and mask, and a salt of its length (RFC 4055, 3.1). */
+/** Go requires one of these three hashes for both message and mask, and a salt as long as the hash (RFC 4055, 3.1). */
 const PSS_PARAMETERS = [
   ["01", "20"],
   ["02", "30"],
   ["03", "40"],
 ].map(([hash, salt]) => new RegExp(`(6086480165030402${hash}.*){2}a2030201${salt}`));
 
-/** A peer shows the same certificate as server and as client. */
+/** A peer presents the same certificate as a server and as a client. */
 const SHOWN_FOR: Record<Alias, Purpose[]> = {
   server: ["server auth"],
   peer: ["server auth", "client auth"],
@@ -56,11 +56,11 @@ export function purposesOf(...aliases: LeafAlias[]): Purpose[] {
 }
 
 /**
- * Why a member, or a client in Go, that trusts `anchors` refuses a leaf with its intermediates; `undefined` if it
- * accepts them. The rules are those of `Certificate.Verify` in Go's crypto/x509. Every certificate must be valid now
- * and have no unknown critical extension. Those above the leaf must be CAs with keyCertSign, and respect path length
- * and name constraints. Every extended key usage must allow the purposes. Certificate policies and revocation are not
- * checked.
+ * Why a member or a Go client that trusts `anchors` rejects a leaf and its intermediates, or `undefined` if it accepts
+ * them. Follows the rules of `Certificate.Verify` in Go's crypto/x509. Every certificate must be currently valid and
+ * have no unknown critical extension. The certificates above the leaf must be CAs with keyCertSign, and respect path
+ * length and name constraints. Every extended key usage must allow the purposes. Certificate policies and revocation
+ * are not checked.
  */
 export function chainFault(chainPem: string, anchorsPem: string, terms: ChainTerms): ChainFault | undefined {
   const [leaf, ...intermediates] = certificatesOf(chainPem);
@@ -72,7 +72,7 @@ export function chainFault(chainPem: string, anchorsPem: string, terms: ChainTer
   return search([leaf], { intermediates, anchors }, terms);
 }
 
-/** Whether a leaf is accepted with every one of these trust bundles, whatever it is shown for. */
+/** Whether each of these trust bundles accepts a leaf, regardless of its purpose. */
 export function isAccepted(chainPem: string, bundles: string[], now: number): boolean {
   return bundles.every((bundle) => !chainFault(chainPem, bundle, { now, purposes: [] }));
 }
@@ -100,7 +100,7 @@ function search(chain: X509Certificate[], candidates: Candidates, terms: ChainTe
   for (const isAnchor of [true, false]) {
     for (const parent of candidates[isAnchor ? "anchors" : "intermediates"]) {
       if (chain.some((each) => same(each, parent)) || !isNamedAsIssuer(parent, current)) continue;
-      // A CA of the same name with another key has not signed this certificate, and is ignored.
+      // Skip a CA with the same name but a different key, since it did not sign this certificate.
       if (!isSignedBy(parent, current)) continue;
       const wrong = notAsParent(parent, chain, { isAnchor, now: terms.now });
       const longer = [...chain, parent];
@@ -126,7 +126,6 @@ function notItself(certificate: X509Certificate, now: number): string | undefine
   if (unknownCritical.includes("2.5.29.30"))
     return "has critical name constraints of a kind that Go does not know, such as directory names";
   if (unknownCritical.length > 0) return `has a critical extension that Go does not know (${unknownCritical[0]})`;
-  // Certificates have no fractions of seconds.
   if (now < notBefore) return `is not valid before ${certificate.validFrom}`;
   if (now > notAfter) return `expired on ${certificate.validTo}`;
   return undefined;
@@ -139,7 +138,7 @@ function notAsParent(
 ): ChainFault | undefined {
   const { version, basicConstraints, keyUsage } = readProfile(parent);
   const child = chain.at(-1)!;
-  // An anchor of X.509 version 1 cannot have this extension, but Go trusts it.
+  // An X.509 version 1 anchor cannot have BasicConstraints, but Go trusts it anyway.
   if (basicConstraints ? !basicConstraints.ca : version === 3 || !isAnchor)
     return invalid(parent, "signs certificates, but is not a CA (BasicConstraints CA:TRUE is missing)");
   if (keyUsage && keyUsage.length > 0 && !keyUsage.includes("keyCertSign"))

@@ -1,7 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import { canonicalIp, type KeySpec, type LeafSpec } from "../../config";
 
-/** What clients depend on in a server certificate, apart from its CA. */
+/** The properties of a server certificate that clients depend on, apart from its CA. */
 export interface Offer {
   /** Its DNS names, IP addresses, URIs and email addresses. */
   names: string[];
@@ -19,7 +19,7 @@ export function offerOf({ subjectAltName = "", publicKey }: X509Certificate): Of
   return { names, key: type === "ed25519" ? { algorithm: "Ed25519" } : { algorithm: "RSA", size: modulusLength } };
 }
 
-/** The same of a certificate that is not issued yet. */
+/** The offer of a certificate that has not been issued yet. */
 export function askedOffer({ dnsNames, ipAddresses, uris, emailAddresses, privateKey }: LeafSpec): Offer {
   return { names: [...dnsNames, ...ipAddresses, ...uris, ...emailAddresses], key: privateKey };
 }

@@ -3,8 +3,8 @@ import { anchorsOf } from "./certificate";
 import { isAccepted } from "./chain";
 
 /**
- * The warning for a change of the CA that revokes nothing; empty if members will refuse all of these leaves of the old CA.
- * `settled`: the CAs that stay, PEM.
+ * The warning for a CA rotation that revokes nothing. Empty if members will reject all of these certificates from the
+ * old CA. `settled`: the CAs that remain trusted, as PEM.
  */
 export function oldCaWarnings(leaves: string[], settled: string, now: number): string[] {
   const leaf = leaves.find((each) => isAccepted(each, [settled], now));

@@ -7,8 +7,9 @@ export function endOf({ validTo }: X509Certificate): number {
 }
 
 /**
- * The CA certificate that expires first between a leaf and the trust bundle; undefined if the leaf chains to none. Of several
- * paths, as with a cross-signed CA, the valid one that lasts longest counts. Certificates beside that path do not.
+ * The CA certificate that expires first on the path from a leaf to the trust bundle, or undefined if there is no path.
+ * If there are several paths, as with a cross-signed CA, uses the valid one that lasts longest. Certificates outside
+ * that path are ignored.
  */
 export function firstEndingCa(chainPem: string, bundlePem: string, now: number): X509Certificate | undefined {
   const [leaf, ...intermediates] = certificatesOf(chainPem);
@@ -19,7 +20,7 @@ export function firstEndingCa(chainPem: string, bundlePem: string, now: number):
   return byEnd(firsts).at(-1);
 }
 
-/** The same, with the leaf itself. The PEM text must have one. */
+/** Like `firstEndingCa`, but includes the leaf itself. The PEM text must contain a certificate. */
 export function firstEnding(chainPem: string, bundlePem: string, now: number): X509Certificate {
   const leaf = certificatesOf(chainPem)[0]!;
   return byEnd([leaf, firstEndingCa(chainPem, bundlePem, now) ?? leaf])[0]!;
@@ -29,7 +30,7 @@ export function isAmong({ fingerprint256 }: X509Certificate, pem: string): boole
   return certificatesOf(pem).some((each) => each.fingerprint256 === fingerprint256);
 }
 
-/** Whether one CA has signed both leaves. It is looked for in their chains and in the trust bundle. */
+/** Whether the same CA signed both leaves. Searches their chains and the trust bundle for that CA. */
 export function haveSameSigner(aPem: string, bPem: string, bundlePem: string): boolean {
   const leaves = [aPem, bPem].flatMap((pem) => certificatesOf(pem).slice(0, 1));
   return certificatesOf([aPem, bPem, bundlePem].join("\n")).some((ca) => leaves.every((leaf) => issued(ca, leaf)));

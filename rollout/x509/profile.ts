@@ -5,7 +5,7 @@ import { asn1 } from "./asn1";
 /** Names of the four kinds for which Go checks name constraints. */
 export interface NameLists {
   dns: string[];
-  /** IP addresses; in a constraint with the prefix length, `10.0.0.0/8`. */
+  /** IP addresses. In a constraint, they include the prefix length, as in `10.0.0.0/8`. */
   ips: string[];
   uris: string[];
   emails: string[];
@@ -16,7 +16,7 @@ export interface NameLists {
  * lacks most of them.
  */
 export interface CertificateProfile {
-  /** DER in hexadecimal. Go compares the bytes of names, so the same text in another encoding is another name. */
+  /** DER in hexadecimal. Go compares names byte by byte, so the same text in another encoding is a different name. */
   subject: string;
   issuer: string;
   notBefore: number;
@@ -25,15 +25,15 @@ export interface CertificateProfile {
   version: number;
   /** Object identifier of the signature's algorithm. */
   signedWith: string;
-  /** Its parameters, DER in hexadecimal. */
+  /** The signature algorithm's parameters, as DER in hexadecimal. */
   signatureParameters: string;
-  /** Absent: there is no such extension. */
+  /** Absent if the certificate lacks this extension. */
   basicConstraints?: { ca: boolean; pathLength?: number };
-  /** Names of RFC 5280, 4.2.1.3. Absent: there is no such extension. */
+  /** The names from RFC 5280, 4.2.1.3. Absent if the certificate lacks this extension. */
   keyUsage?: string[];
-  /** Object identifiers. Absent: there is no such extension. */
+  /** Object identifiers. Absent if the certificate lacks this extension. */
   extendedKeyUsage?: string[];
-  /** Absent: there is no such extension. */
+  /** The subject alternative names. Absent if the certificate lacks this extension. */
   names?: NameLists;
   /** The subject key identifier, DER in hexadecimal. */
   keyId?: string;
@@ -83,7 +83,7 @@ function extensionsOf(extensions: Extension[]) {
   const names = find(ID.names, SubjectAlternativeName);
   const constraints = find(ID.nameConstraints, NameConstraints);
   const bases = [...basesOf(constraints?.permittedSubtrees), ...basesOf(constraints?.excludedSubtrees)];
-  // Such as the directory names of Active Directory's CAs.
+  // For example, the directory name constraints of Active Directory CAs.
   const hasOtherKinds = Object.values(listsOf(bases)).flat().length < bases.length;
   const handled = HANDLED.filter((id) => id !== ID.nameConstraints || !hasOtherKinds);
   const keyId = extensions.find(({ extnID }) => extnID === KEY_ID);

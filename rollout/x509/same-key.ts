@@ -3,14 +3,14 @@ import { subjectsOf, withoutExpired } from "./cas";
 import { certificatesOf, readProfile } from "./certificate";
 
 /*
- * A CA that is renewed with the same key has another certificate over the same name and key. A member that trusts one
- * of them accepts every leaf of that CA, so nobody has to restart until the certificate that the members have is about
- * to expire.
+ * A CA that is renewed with the same key gets a new certificate for the same name and key. A member that trusts either
+ * certificate accepts everything that the CA issues, so no restart is needed until the certificate that the members
+ * trust is about to expire.
  */
 
 const DAY_MS = 86_400_000;
 
-/** An update replaces a CA's old certificate at the latest this long before it expires. */
+/** An update replaces a CA's old certificate once it expires within this time. */
 const EXCHANGE_MS = 30 * DAY_MS;
 
 /** Whether both are certificates of the same CA, with the same constraints. */
@@ -25,17 +25,17 @@ function identityOf(certificate: X509Certificate): unknown[] {
   return [subject, key, keyId, basicConstraints, keyUsage, extendedKeyUsage, nameConstraints];
 }
 
-/** Subjects of the CAs whose leaves a member with this trust bundle refuses. */
+/** The subjects of the CAs whose certificates a member with this trust bundle rejects. */
 export function refusedCas(cas: string, bundle: string | undefined, now: number): string[] {
   const trusted = certificatesOf(withoutExpired(bundle, now) ?? "");
-  // No restart makes members accept an expired certificate that a bundle carries along.
+  // Ignore expired certificates left in a bundle, because no restart makes members accept them.
   const current = withoutExpired(cas, now) || cas;
   return subjectsOf(certificatesOf(current).filter((ca) => !trusted.some((each) => isSameCa(each, ca))));
 }
 
 /**
- * The time from which an update replaces this certificate by the renewed one of the same CA: 30 days before it expires,
- * or in the last quarter of its life. By default, cert-manager renews it in the last third.
+ * The time from which an update replaces this CA certificate with the renewed one: 30 days before it expires, or the
+ * last quarter of its lifetime if that is shorter. By default, cert-manager renews it in the last third.
  */
 export function exchangedFrom({ validFrom, validTo }: X509Certificate): number {
   const [from, to] = [Date.parse(validFrom), Date.parse(validTo)];
@@ -43,8 +43,8 @@ export function exchangedFrom({ validFrom, validTo }: X509Certificate): number {
 }
 
 /**
- * The CAs, PEM. If the trust bundle has an older certificate of the same CA that need not be replaced yet, that one is
- * used.
+ * Returns the CAs as PEM, but prefers the trust bundle's older certificate of the same CA if that does not need
+ * replacing yet.
  */
 export function withTrusted(cas: string, bundle: string | undefined, now: number): string {
   const trusted = certificatesOf(bundle ?? "");

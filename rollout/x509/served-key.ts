@@ -4,8 +4,8 @@ import { certificatesOf } from "./certificate";
 const ALGORITHMS: Record<string, string> = { rsa: "RSA", "rsa-pss": "RSA", ec: "ECDSA", ed25519: "Ed25519" };
 
 /**
- * Why a member could not serve TLS with a given certificate: only TLS 1.2 is allowed, and no chosen cipher suite fits
- * the key. For certificates that this program creates, the rules of the config check this.
+ * Why a member could not serve TLS with a supplied certificate: only TLS 1.2 is allowed, and none of the configured
+ * cipher suites fits the key. For certificates that this program creates, config validation checks this.
  */
 export function unservableKey(
   spec: Pick<EtcdSpec, "tls" | "extraArgs">,

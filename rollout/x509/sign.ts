@@ -16,8 +16,8 @@ export interface Unsigned {
 }
 
 /**
- * Signs with an ECDSA key; returns PEM. The generator of @peculiar/x509 would do this, too, but it fails in a project in which
- * its packages have different copies of @peculiar/asn1-schema.
+ * Signs with an ECDSA key and returns PEM. The generator in @peculiar/x509 could do this too, but it fails in projects
+ * where its packages resolve to different copies of @peculiar/asn1-schema.
  */
 export function signCertificate(content: Unsigned, key: KeyObject): string {
   const { AsnConvert, ...x509 } = asn1();
@@ -53,7 +53,7 @@ function nameOf(utf8String: string): Name {
   return new Name([new RelativeDistinguishedName([commonName])]);
 }
 
-/** RFC 5280, 4.1.2.5, allows no fractions. */
+/** RFC 5280, 4.1.2.5, does not allow fractional seconds. */
 function inSeconds(time: Date): Date {
   return new Date(Math.floor(time.getTime() / 1000) * 1000);
 }

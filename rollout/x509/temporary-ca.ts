@@ -4,12 +4,12 @@ import type { CertificateSpec, KeySpec } from "../../config";
 import { asn1 } from "./asn1";
 import { extension, signCertificate } from "./sign";
 
-/** Tolerated difference between the clocks of this machine and the nodes. */
+/** Tolerated clock skew between this machine and the nodes. */
 const CLOCK_TOLERANCE_MS = 60 * 60 * 1000;
 /** Long enough to fix whatever interrupts the update. After that, the next update issues new certificates. */
 const LIFETIME_MS = 30 * 24 * 60 * 60 * 1000;
 
-/** What a certificate is requested with. */
+/** The parameters of a certificate request. */
 export type LeafRequest = Pick<CertificateSpec, "commonName" | "dnsNames" | "ipAddresses" | "privateKey">;
 
 interface Signer {
@@ -18,7 +18,7 @@ interface Signer {
   keys: KeyPairKeyObjectResult;
 }
 
-/** A CA whose private key is only in the memory of this process. */
+/** A CA whose private key exists only in the memory of this process. */
 export class TemporaryCa {
   private constructor(
     private readonly signer: Signer,

@@ -3,11 +3,14 @@ import { trustRevision } from "../../manifests";
 import { certificatesBeyond, inOneLine, subjectsOf, unionOfKnown } from "./cas";
 import { certificatesOf } from "./certificate";
 
-/** CA certificates that members accept, as an update plans with them. */
+/** The CA certificates that members trust, as used for planning an update. */
 export interface Trust {
   /** PEM; absent if the only CA does not exist yet. */
   pem?: string | undefined;
-  /** Those that sign the server certificate, PEM, as far as its source tells. Only the first half of an update knows them. */
+  /**
+   * The CAs that sign the server certificate, as PEM, if its source reports them. Known only in the first half of an
+   * update.
+   */
   server?: string | undefined;
   /** A CA that this update will create. */
   coming?: ComingCa | undefined;
@@ -16,7 +19,7 @@ export interface Trust {
 /** A preview knows the name of a CA that does not exist yet, but not its certificate. */
 export interface ComingCa {
   subject: string;
-  /** Whether it has the name and key of the CA before it. Members then accept its leaf certificates already. */
+  /** Whether it has the same name and key as the previous CA. If so, members already accept its certificates. */
   keepsKey: boolean;
 }
 
@@ -46,7 +49,7 @@ export function subjectsIn(trust: Trust | undefined): string[] {
   return [...subjectsOf(certificatesOf(trust?.pem ?? "")), ...(trust?.coming ? [trust.coming.subject] : [])];
 }
 
-/** Names CAs that leave the trust bundle. The subject is not enough if a CA in `kept` has the same one. */
+/** Names the CAs that are dropped from the trust bundle. Adds a fingerprint if a CA in `kept` has the same subject. */
 export function describeOldCas(old: X509Certificate[], kept: Trust | undefined): string {
   const ambiguous = subjectsIn(kept);
   const names = old.map(({ subject, fingerprint256 }) => {
@@ -57,7 +60,7 @@ export function describeOldCas(old: X509Certificate[], kept: Trust | undefined):
   return [...new Set(names)].join(" and ");
 }
 
-/** Identifies the content of a trust bundle. For a CA without a certificate, it stands for the revision to come. */
+/** Identifies the content of a trust bundle. If a CA has no certificate yet, the result is a placeholder revision. */
 export function revisionOf({ pem, coming }: Trust): string {
   const known = pem === undefined ? "" : trustRevision(pem);
   return coming === undefined ? known : `${known}+new-ca`;

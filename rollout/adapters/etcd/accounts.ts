@@ -5,7 +5,7 @@ import type { AccountChange, Accounts, Permission } from "../../ports";
 const ACCESS = { Read: "read", Write: "write", Readwrite: "readwrite" } as const;
 const TYPES = { read: "Read", write: "Write", readwrite: "Readwrite" } as const;
 
-/** One call after the other: the client library takes a call within another one for a repetition. */
+/** Makes the calls one at a time, because the client library treats a call nested in another as a retry. */
 export async function readAccounts({ auth }: Etcd3, options: CallOptions): Promise<Accounts> {
   const { enabled: on } = await auth.authStatus(options);
   const accounts: Accounts = { on, users: {}, roles: {} };
@@ -20,7 +20,7 @@ function permissionOf({ permType, key, range_end: rangeEnd }: IPermission): Perm
   return { access: ACCESS[permType], key: key.toString(), rangeEnd: rangeEnd.toString() };
 }
 
-/** A change that was made already, by an update that got no answer, is no error. */
+/** Ignores a change that is already in place, because an update may have made it and lost the response. */
 export async function changeAccounts(client: Etcd3, change: AccountChange, options: CallOptions): Promise<void> {
   try {
     await make(client, change, options);

@@ -4,13 +4,13 @@ import type { Transport } from "../transport";
 import { Channel, type MemberCall } from "./client";
 import { EtcdError } from "./error";
 
-/** Only a handshake shows that a member still accepts its certificates, so a connection is not kept for longer. */
+/** Only a new handshake shows that a member still accepts the certificates, so limit how long a connection is reused. */
 const KEPT_MS = 20_000;
 
-/** The codes of calls that have got no answer. */
+/** The status codes of calls that got no response. */
 const UNANSWERED = ["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "INTERNAL", "UNKNOWN"];
 
-/** A connection that has answered so recently is as likely to work as a new one. */
+/** A connection that responded this recently is as likely to work as a new one. */
 const ALIVE_MS = 2000;
 
 /** The connections to the members: one for each pod. */
@@ -22,7 +22,7 @@ export class Channels {
     private readonly port: number,
   ) {}
 
-  /** For a call that must not be repeated, and so cannot risk a connection that has died unnoticed. */
+  /** For a call that must not be retried, and so cannot risk a connection that has died unnoticed. */
   async once<T>(member: MemberAddress, call: MemberCall<T>): Promise<T> {
     const kept = this.#kept.get(keyOf(member));
     if (kept?.isUsable && performance.now() - kept.answeredAt < ALIVE_MS) return closingIfSilent(kept, call);
@@ -30,7 +30,7 @@ export class Channels {
     return channel.call(call).finally(() => channel.close());
   }
 
-  /** Without the pod's uid, a kept connection could answer for a pod that was replaced. */
+  /** Without the pod's uid, a reused connection could answer for a pod that has been replaced. */
   async read<T>(member: MemberAddress, call: MemberCall<T>, mayRepeat = true): Promise<T> {
     if (!member.uid) return this.once(member, call);
     const key = keyOf(member);
@@ -38,7 +38,7 @@ export class Channels {
     const channel = found?.isUsable ? found : this.#open(key, member);
     const isOld = channel.wasUsed;
     return closingIfSilent(channel, call).catch((error: Error) => {
-      // Only a new connection tells whether the member is to blame.
+      // Only a new connection shows whether the member is at fault.
       if (isUnanswered(error) && isOld && mayRepeat) return this.read(member, call, false);
       throw error;
     });

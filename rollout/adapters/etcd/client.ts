@@ -12,13 +12,13 @@ import { INVALID_TOKEN } from "./tokens";
 
 type FaultHandling = NonNullable<IOptions["faultHandling"]>;
 
-/** The policies within which a call runs. Calls side by side do not see each other. */
+/** The policies that the current call is running within. Concurrent calls do not see each other's. */
 const running = new AsyncLocalStorage<object[]>();
 
 /**
- * Replaces the client library's retry policies: runs every call once and passes on its result. The library's policies
- * would repeat calls past their deadline, and fail calls without asking the member (`circuit breaker is open`). The
- * library itself also repeats a call after etcd refused its token, forever: the nested call fails here.
+ * Replaces the client library's retry policies with one that runs each call once. The library's policies would retry
+ * calls past their deadline, and fail calls without contacting the member (`circuit breaker is open`). The library also
+ * retries a call forever if etcd rejects its token, so this policy fails such a nested call.
  */
 function runOnce(): NonNullable<FaultHandling["global"]> {
   const policy = {};
@@ -30,7 +30,7 @@ function runOnce(): NonNullable<FaultHandling["global"]> {
   return { execute } as unknown as NonNullable<FaultHandling["global"]>;
 }
 
-/** How long after the deadline gRPC may still report it, before the call fails anyway. */
+/** How long after the deadline to wait for gRPC to report the timeout, before failing the call anyway. */
 const graceMs = 500;
 
 export interface MemberCall<T> {
@@ -41,15 +41,16 @@ export interface MemberCall<T> {
 }
 
 /**
- * One connection to a member. It is never opened again: gRPC would wait before it reconnects to a restarted member.
+ * One connection to a member. It is never reopened, because gRPC would back off before reconnecting to a restarted
+ * member.
  *
- * gRPC dials a tunnel, not the member: closing a gRPC client does not end a connection that hangs in its TLS handshake, and
- * gRPC would hide why a pod cannot be reached.
+ * gRPC dials a tunnel rather than the member, for two reasons: closing a gRPC client does not end a connection that
+ * hangs in its TLS handshake, and gRPC would hide why a pod is unreachable.
  */
 export class Channel {
-  /** Whether a call on it has ended. */
+  /** Whether any call on this channel has finished. */
   wasUsed = false;
-  /** When a call on it has last succeeded, by `performance.now()`. */
+  /** When a call on this channel last succeeded, from `performance.now()`. */
   answeredAt = Number.NEGATIVE_INFINITY;
   #listening: Promise<Tunnel> | undefined;
   #tunnel: Tunnel | undefined;
@@ -71,7 +72,7 @@ export class Channel {
   async call<T>({ name, deadlineMs, run }: MemberCall<T>): Promise<T> {
     const { transport, member, port } = this;
     const deadline = Date.now() + deadlineMs;
-    // The transport gives up first, because it knows the reason.
+    // Let the transport time out first, because it knows the reason.
     const connect = () => transport.connect(member, port, Math.max(1, deadline - Date.now() - 50));
     const attempt = async (): Promise<T> => {
       this.#listening ??= Tunnel.listen(connect);
@@ -98,7 +99,7 @@ export class Channel {
     }
   }
 
-  /** Calls that run end first. */
+  /** Lets calls in flight finish first. */
   close(): void {
     this.#isClosing = true;
     if (this.#calls > 0) return;
@@ -121,7 +122,7 @@ function clientOptions({ path }: Tunnel, member: MemberAddress): IOptions {
       // The client dials a socket, but the certificate has the member's name.
       "grpc.ssl_target_name_override": member.host,
       "grpc.default_authority": member.host,
-      // Never send calls to members through the proxy of the environment.
+      // Never send calls to members through a proxy configured in the environment.
       "grpc.enable_http_proxy": 0,
       "grpc.enable_retries": 0,
       "grpc.service_config_disable_resolution": 1,
@@ -130,10 +131,10 @@ function clientOptions({ path }: Tunnel, member: MemberAddress): IOptions {
   };
 }
 
-/** etcd3 takes no TLS settings but the three files, so its credentials are replaced where gRPC makes the channel. */
+/** etcd3 accepts no TLS settings other than the three files, so replace its credentials where gRPC creates the channel. */
 function securedBy(credentials: ClientCredentials): Pick<ClientOptions, "channelFactoryOverride"> {
   const grpc = grpcOfEtcd3();
-  // Services share a connection only if they have the same context.
+  // gRPC services share a connection only if they have the same secure context.
   const secure = grpc.credentials.createFromSecureContext(clientContext(credentials));
   return { channelFactoryOverride: (address, _, options) => new grpc.Channel(address, secure, options) };
 }

@@ -3,7 +3,7 @@ import { TransportError } from "../transport";
 
 export const WRONG_PASSWORD = "authentication failed, invalid user ID or password";
 
-/** etcd's errors for a client without a user, or for a user without the right. */
+/** etcd's errors for a client without a user, or for a user without the required permission. */
 const DENIALS = ["user name is empty", "permission denied", WRONG_PASSWORD, "user name not found"];
 
 /** Whether etcd's error means that its authentication refused the call. */
@@ -18,7 +18,7 @@ export interface EtcdErrorDetails {
   call: string;
   /** gRPC status, such as `UNAVAILABLE`; `UNKNOWN` if there was none. */
   code: string;
-  /** The message of etcd, of gRPC or of the connection to the pod. */
+  /** The message from etcd, gRPC or the connection to the pod. */
   detail: string;
   deadlineMs: number;
 }
@@ -29,7 +29,7 @@ export class EtcdError extends Failure {
   readonly member: string;
   readonly call: string;
   readonly code: string;
-  /** The message of etcd, of gRPC or of the connection to the pod. */
+  /** The message from etcd, gRPC or the connection to the pod. */
   readonly detail: string;
   readonly deadlineMs: number;
 

@@ -43,13 +43,13 @@ export interface EtcdAdapterOptions {
 
 type Run<T> = (client: Etcd3, options: CallOptions) => Promise<T>;
 
-/** How often a read is tried while the way to the cluster fails. */
+/** How many times a read is attempted while the connection to the cluster is failing. */
 const ATTEMPTS = 3;
 
 /**
- * etcd through its gRPC API. Each call goes to the given member only. A change runs once; a read is repeated if its
- * connection is to blame. Deadlines grow with the distance to the cluster. With https
- * it verifies that the member's certificate has the member's FQDN. Every error is a `Failure`.
+ * Accesses etcd through its gRPC API. Each call goes only to the given member. A change runs once; a read is retried if
+ * its connection is at fault. Deadlines grow with the round-trip latency to the cluster. With https, verifies that the
+ * member's certificate contains the member's FQDN. Every error is a `Failure`.
  */
 export class EtcdAdapter implements EtcdPort {
   readonly #transport: Transport;
@@ -67,7 +67,7 @@ export class EtcdAdapter implements EtcdPort {
     this.#channels = new Channels(transport, this.#port);
   }
 
-  /** An adapter on the same connections that asks each question once, but for `status`: callers ask that to see progress. */
+  /** An adapter that shares the connections and caches reads, except `status`, which callers poll to see progress. */
   remembering(memory: Memory): EtcdAdapter {
     const adapter = new EtcdAdapter(this.#transport, { clientPort: this.#port });
     [adapter.#tokens, adapter.#channels, adapter.#pages] = [this.#tokens, this.#channels, this.#pages];
@@ -188,8 +188,8 @@ export class EtcdAdapter implements EtcdPort {
   }
 
   /**
-   * Asks whether authentication is on, and if so, for the list of roles: only a user with the role root may read that.
-   * Up to etcd 3.6 only such a user may even ask whether authentication is on.
+   * Checks whether authentication is enabled and, if so, lists the roles, which requires the root role. Up to etcd 3.6,
+   * even checking whether authentication is enabled requires that role.
    */
   async authentication(member: MemberAddress, deadlineMs: number): Promise<Authentication> {
     try {

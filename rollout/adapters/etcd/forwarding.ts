@@ -3,12 +3,12 @@ import type { Etcd3 } from "etcd3";
 import { rawCall } from "./raw-call";
 
 /**
- * The time for each attempt, beyond a round trip. Each one dials again, and may get another DNS server. Together they end
- * before a renewal's first dial has timed out.
+ * The timeout of each attempt, on top of one round trip. Each attempt dials again, and may reach a different DNS
+ * server. Together they take less time than the timeout of a renewal's first dial.
  */
 const ATTEMPTS_MS = [150, 150, 300, 700];
 
-/** A follower passes a question about any lease on to the leader, as it does a renewal. An empty request asks for the ID 0. */
+/** A follower forwards a TTL query for any lease to the leader, as it does a renewal. An empty request queries lease 0. */
 export async function forwardsToLeader(client: Etcd3, options: CallOptions): Promise<boolean> {
   const start = performance.now();
   await client.maintenance.status(options);

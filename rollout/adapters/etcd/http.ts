@@ -23,7 +23,7 @@ export async function get(
     signal,
     headers: { connection: keep ? "keep-alive" : "close" },
   });
-  // An error after the first bytes of the answer reaches the answer, too: there it is handled.
+  // Once the response has started, an error is also emitted on the response, and is handled there.
   call.on("error", () => {});
   call.end();
   const [answer] = (await once(call, "response")) as [IncomingMessage];

@@ -8,9 +8,12 @@ const GREETING = Buffer.concat([
   Buffer.from([0, 0, 0, SETTINGS, 0, 0, 0, 0, 0]),
 ]);
 
-/** Whether the peer answers with its own settings. Throws if the connection ends before, as it does for a refused certificate. */
+/**
+ * Whether the peer responds with its own SETTINGS frame. Throws if the connection closes first, as it does when the
+ * certificate is rejected.
+ */
 export async function speaksHttp2(stream: Duplex, signal: AbortSignal): Promise<boolean> {
-  // The loop below reports errors, but the signal may also fire when that has ended.
+  // The loop below reports errors, but the signal may also fire after the loop has ended.
   addAbortSignal(signal, stream)
     .on("error", () => {})
     .write(GREETING);

@@ -1,6 +1,6 @@
 import type { Long, Root, Type } from "protobufjs";
 
-/** What the client library lacks of etcd's messages. Only the fields in use: the decoder skips the others. */
+/** The parts of etcd's messages that the client library lacks. Lists only the fields in use; the decoder skips the rest. */
 const DEFINITIONS = `
   syntax = "proto3";
   message Status { string version = 2; string storageVersion = 11; DowngradeInfo downgrade = 13; }

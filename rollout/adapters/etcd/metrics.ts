@@ -18,7 +18,7 @@ const ACTIVITIES: [Activity, RegExp][] = [
   ["loading", /^etcd_server_snapshot_apply_in_progress_total 1$/m],
   ["defragmenting", /^etcd_disk_defrag_inflight 1$/m],
 ];
-/** The answer of /health while an alarm is raised, with or without quorum. */
+/** The response of /health while an alarm is active, with or without a quorum. */
 const ALARM = /"reason":"ALARM (\w+)"/;
 
 /** The ID of the member, in hexadecimal. */

@@ -20,7 +20,7 @@ export class Pages {
       try {
         if (!stream.writable) throw new Error("the connection was closed");
         const { body } = await get(stream, pod.host, path, AbortSignal.timeout(deadlineMs), true);
-        // Without the pod's uid, a kept connection could answer for a pod that was replaced.
+        // Without the pod's uid, a reused connection could answer for a pod that has been replaced.
         if (pod.uid) this.#keep(key, stream);
         else stream.destroy();
         return body;
@@ -52,7 +52,7 @@ export class Pages {
   }
 }
 
-/** A channel of SSH stays writable after the member has closed it, and a request on it would wait for its deadline. */
+/** An SSH channel stays writable after the member has closed it, so a request on it would hang until its deadline. */
 function close(this: Duplex): void {
   this.destroy();
 }

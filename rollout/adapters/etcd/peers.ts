@@ -1,21 +1,22 @@
-/** Nine heartbeats of a stream, so that one more or less cannot make up for a peer that sends none. */
+/** Nine stream heartbeats, so that being off by one heartbeat cannot mask a peer that sends none. */
 const WINDOW_MS = 15_000;
 
 interface Reading {
   at: number;
-  /** The values by ID of the peer. */
+  /** The metric values by peer ID. */
   active: Map<string, number>;
   sent: Map<string, number>;
   failures: Map<string, number>;
-  /** Bytes of the heartbeats on all incoming streams. They name no sender. */
+  /** Bytes of heartbeats received on all incoming streams. The metric does not identify their sender. */
   heard: number;
 }
 
 /**
- * The peers to which one member is connected, from its metrics.
+ * Derives the peers that one member is connected to from its metrics.
  *
- * etcd's gauge of active peers shows the last event of a peer. If a dial to an old address times out after the streams to the
- * new one were opened, it stays 0 for good. Such a peer counts once the heartbeats on the streams prove the connection.
+ * etcd's active-peers gauge reflects the last event for a peer. If a dial to an old address times out after the streams
+ * to the new address were opened, the gauge stays at 0 permanently. Such a peer counts as connected once the heartbeats
+ * on the streams prove it.
  */
 export class PeerHistory {
   #readings: Reading[] = [];
@@ -36,7 +37,10 @@ export class PeerHistory {
   }
 }
 
-/** Sending alone proves nothing, because it succeeds into a cut network. As much must have come back from every peer. */
+/**
+ * Sending alone proves nothing, because it succeeds even in a network partition. Every peer must have sent as much
+ * back.
+ */
 function exchangesHeartbeats(id: string, before: Reading, now: Reading): boolean {
   const sentTo = (peer: string): number => (now.sent.get(peer) ?? 0) - (before.sent.get(peer) ?? 0);
   const senders = [...now.active].filter(([peer, active]) => active > 0 || before.active.get(peer) || sentTo(peer) > 0);

@@ -16,15 +16,16 @@ interface Outcome {
 }
 
 /**
- * Tries one way to talk to a member, with `GET /version`, or with the greeting of HTTP/2 if the port serves only gRPC. Neither needs
- * a quorum or a user. A gRPC call would not do, because its errors do not distinguish a refusal from a broken connection.
+ * Tests one way of connecting to a member, with `GET /version`, or with the HTTP/2 preface if the port serves only
+ * gRPC. Neither needs a quorum or a user. A gRPC call would not work, because its errors do not distinguish a rejection
+ * from a broken connection.
  *
  * - `accepted`: etcd answered.
  * - `refused`: the member sent a TLS alert, an HTTP error, or an answer in another protocol. A closed connection alone
- *   is no proof, because the member may be stopping. It counts as a refusal if a second attempt shows that the port
- *   speaks the **other** scheme, or closes the connection after the TLS handshake again.
+ *   is no proof, because the member may be stopping. It counts as `refused` if a second attempt shows that the port
+ *   speaks the **other** scheme, or again closes the connection after the TLS handshake.
  * - `unreachable`: everything else: there is no such pod, nothing listens, or no answer by the deadline. The deadline
- *   should be 3 s or more: through a port-forward it takes a second until a closed connection is reported.
+ *   should be 3 s or more, because a port-forward takes a second to report a closed connection.
  *
  * @throws EtcdError with code `UNAUTHENTICATED` if the member answers, but the trust bundle or the member's name does
  * not match its certificate.
@@ -100,7 +101,7 @@ async function tryScheme(
   }
 }
 
-/** @param below The connection under the stream: its error is more precise than the stream's. */
+/** @param below The underlying connection, whose error is more precise than the stream's. */
 async function ask(
   stream: Duplex,
   below: Duplex,

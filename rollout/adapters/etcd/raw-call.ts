@@ -11,7 +11,10 @@ interface Pool {
   withConnection<T>(service: "Maintenance", run: (connection: Connection) => Promise<T>): Promise<T>;
 }
 
-/** Calls a method, such as `Maintenance/Status`, with encoded messages. The library does not close the connection if that times out. */
+/**
+ * Calls a method, such as `Maintenance/Status`, with encoded messages. The library keeps the connection open if such a
+ * call times out.
+ */
 export function rawCall(client: Etcd3, method: string, request: Buffer, options: CallOptions): Promise<Buffer> {
   const { client: pool } = client.maintenance as unknown as { client: Pool };
   const same = (bytes: Buffer) => bytes;

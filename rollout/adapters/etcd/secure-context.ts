@@ -4,7 +4,8 @@ import { remembered } from "../../../config";
 import type { ClientCredentials } from "../../ports";
 
 /**
- * The TLS settings of every connection to a member. As in etcd, each CA of the bundle is an anchor, also an intermediate.
+ * The TLS settings of every connection to a member. As in etcd, every CA in the bundle is a trust anchor, even an
+ * intermediate.
  *
  * @throws OpenSSL's error if it cannot use the certificate or the key.
  */
@@ -18,8 +19,8 @@ export function clientContext(credentials: ClientCredentials | undefined): Secur
 }
 
 /**
- * OpenSSL prefers an expired CA in the bundle to the renewed one that a member sends. If all have expired they stay, so
- * that the error says so.
+ * Drops expired CAs, because OpenSSL prefers an expired CA in the bundle to the renewed one that a member sends. If all
+ * have expired, keeps them so that the error reports the expiry.
  */
 function unexpired(bundle: string): string {
   const blocks = bundle.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];

@@ -5,12 +5,12 @@ import { EtcdError } from "./error";
 import { handshake } from "./tls-handshake";
 
 /**
- * The leaf certificate that a port of a member serves, PEM, trusted or not.
+ * The certificate that a member serves on a port, as PEM, whether or not it is trusted.
  *
- * With TLS 1.3 the leaf is visible even to a client without a certificate. With TLS 1.2 it is not, if the port demands
- * a client certificate: pass credentials if there are any.
+ * With TLS 1.3, even a client without a certificate can see it. With TLS 1.2 it cannot if the port requires a client
+ * certificate, so pass credentials if there are any.
  *
- * @throws EtcdError with code `UNAVAILABLE` if the port cannot be reached, `FAILED_PRECONDITION` if it speaks no TLS.
+ * @throws EtcdError with code `UNAVAILABLE` if the port is unreachable, `FAILED_PRECONDITION` if it does not speak TLS.
  */
 export async function servedCertificate(
   transport: Transport,

@@ -2,11 +2,11 @@ import type { CallOptions } from "@grpc/grpc-js";
 import type { AlarmAction, Etcd3 } from "etcd3";
 import type { MemberStorage } from "../../ports";
 
-/** As numbers, so that the library is not loaded for them. */
+/** Numeric literals, so that using them does not load the library. */
 export const GET: AlarmAction.Get = 0;
 const DEACTIVATE: AlarmAction.Deactivate = 2;
 
-/** etcd's error for history that is deleted already. */
+/** etcd's error for history that is already compacted. */
 const COMPACTED = "required revision has been compacted";
 
 export async function statusStorage(
@@ -25,14 +25,14 @@ export async function compact(client: Etcd3, revision: bigint, options: CallOpti
   }
 }
 
-/** etcd ends an alarm only for the member that the request names. */
+/** etcd disarms an alarm only for the member that the request names. */
 export async function disarm(client: Etcd3, alarm: string, options: CallOptions): Promise<void> {
   const { alarms } = await client.maintenance.alarm({ action: GET }, options);
   for (const raised of alarms.filter((each) => nameOf(each) === alarm))
     await client.maintenance.alarm({ action: DEACTIVATE, ...raised }, options);
 }
 
-/** The client library does not spell alarms in upper case, as etcd does. */
+/** etcd spells alarm names in upper case, but the client library does not. */
 export function nameOf({ alarm }: { alarm: string }): string {
   return alarm.toUpperCase();
 }

@@ -31,7 +31,7 @@ export function handshake(
   signal: AbortSignal,
   protocol: "http/1.1" | "h2" = "http/1.1",
 ): Promise<Handshake> {
-  // The connection emits no event for an error from before this line.
+  // The connection emits no event for an error that occurred before this point.
   if (connection.destroyed) return Promise.resolve(failureOf(connection.errored, signal));
   const socket = connect({
     socket: connection,

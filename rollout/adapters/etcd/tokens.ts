@@ -13,15 +13,15 @@ export const INVALID_TOKEN = "invalid auth token";
  */
 const OUTDATED = [INVALID_TOKEN, "revision of auth store is old", "user name is empty"];
 
-/** By so much a call may time out before its deadline. */
+/** A call may time out this much before its deadline. */
 const EARLY_MS = 100;
 
 /**
- * The tokens that members issued in exchange for a password.
+ * Caches the tokens that members issue in exchange for a password.
  *
- * Tokens are cached, because issuing one costs the member a tenth of a second of CPU time and a round of consensus, and
- * the gate sends several calls per second. There is one token per member: a member accepts only tokens issued since its
- * start. An outdated token is replaced once per call.
+ * Issuing a token costs the member a tenth of a second of CPU time and a round of consensus, and the health check makes
+ * several calls per second. There is one token per member, because a member accepts only tokens issued since it
+ * started. An outdated token is replaced at most once per call.
  *
  * etcd prefers the token's user to the user that the client certificate names.
  *
@@ -46,7 +46,8 @@ export class Tokens {
       try {
         return await run(withToken(known, deadline));
       } catch (error) {
-        // A token names a raft index. After a restore, the member waits for that index instead of refusing the token.
+        // A token contains a raft index. After a restore, the member waits for that index instead of rejecting the
+        // token.
         if (Date.now() >= deadline - EARLY_MS) this.#known.delete(key);
         if (!OUTDATED.some((words) => (error as Error).message.includes(words))) throw error;
       }
@@ -59,8 +60,8 @@ export class Tokens {
 }
 
 /**
- * Contains hashes of the passwords, not the passwords: long-lived keys may end up in a heap dump. A token for the former
- * password must not count for a user that has only the new one.
+ * The key contains password hashes rather than passwords, because long-lived keys may end up in a heap dump. A token
+ * obtained with the previous password must not be reused for a user that has only the new one.
  */
 function keyOf(host: string, { name, password, formerPassword = "" }: EtcdUser): string {
   const hashes = [password, formerPassword].map((text) => createHash("sha256").update(text).digest("hex"));

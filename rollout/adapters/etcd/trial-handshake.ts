@@ -17,14 +17,14 @@ export const nodeTls: TlsPort = {
     } catch (error) {
       const { code, reason, message } = error as Error & { code?: string; reason?: string };
       if (code === "CERT_NOT_YET_VALID" && server && isJustIssued(server)) return undefined;
-      // After a semicolon, Node.js advises the system's CAs, which members do not use.
+      // After a semicolon, Node.js suggests using the system CAs, which members do not use.
       return { of: context ? "server" : "client", why: reason ?? message.split(";")[0]! };
     }
   },
 };
 
 async function shakeHands({ certificate: cert, key }: SecretMaterial, secureContext: SecureContext): Promise<void> {
-  // Like etcd, the server shows whatever it is given, and adds nothing to the chain.
+  // Like etcd, the server presents whatever it is given, and adds nothing to the chain.
   const serving = createSecureContext({ cert, key, ca: [], ciphers: "DEFAULT:@SECLEVEL=0" });
   const [near, far] = duplexPair();
   const server = new TLSSocket(far, { isServer: true, secureContext: serving });
@@ -43,7 +43,7 @@ async function shakeHands({ certificate: cert, key }: SecretMaterial, secureCont
   }
 }
 
-/** The issuer's clock may be ahead of this machine's. The engine judges the time by the cluster's clock. */
+/** The issuer's clock may be ahead of this machine's. The engine checks validity against the cluster's clock. */
 function isJustIssued({ certificate }: SecretMaterial): boolean {
   return Date.parse(new X509Certificate(certificate).validFrom) > Date.now() - DEADLINE_MS;
 }

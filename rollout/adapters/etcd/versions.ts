@@ -22,8 +22,8 @@ export async function statusVersions(client: Etcd3, options: CallOptions): Promi
 }
 
 /**
- * Before 3.7, the metrics of a member that began with a snapshot of the others lack the cluster version until it restarts. The
- * format of its data follows that version; members of 3.5 do not report one.
+ * Before 3.7, a member that started from a peer's snapshot has no cluster version in its metrics until it restarts. The
+ * storage version follows the cluster version, but 3.5 members do not report one.
  */
 export function clusterVersion({ storage, server }: StatusVersions): string | undefined {
   const known = storage ?? (minorOf(server) === "3.5" ? server : undefined);

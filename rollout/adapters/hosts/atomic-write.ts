@@ -3,8 +3,8 @@ import { posix } from "node:path";
 import { type HostFile, putFile, quote } from "../../../manifests";
 
 /**
- * Script lines that replace files of one folder with a single command, once all of them are on the disk. etcd reads a
- * certificate and its key at every handshake, and refuses the connection if they do not match.
+ * Script lines that replace several files in one directory with a single command, once all of them are on disk. etcd
+ * reads a certificate and its key at every handshake, and refuses the connection if they do not match.
  */
 export function putTogether(folder: string, files: HostFile[]): string[] {
   const staging = `${folder}/.new-${randomUUID()}`;

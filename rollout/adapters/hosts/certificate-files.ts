@@ -11,7 +11,7 @@ import type { HostsCertificates, LeafSecret, Named, SecretMaterial } from "../..
 import type { Host } from "./host";
 import { pruneScript, readFolderScript, removeScript, sectionsOf } from "./scripts";
 
-/** Each leaf is a folder on every host, and so is the trust bundle. */
+/** Stores each certificate, and the trust bundle, in a directory on every host. */
 export class CertificateFiles implements HostsCertificates {
   readonly #hosts: Host[];
   readonly #spec: HostsSpec;
@@ -55,10 +55,7 @@ export class CertificateFiles implements HostsCertificates {
     await this.#each((host) => host.ssh.run(removeScript([`${host.layout().tls}/${name}`])));
   }
 
-  /**
-   * If the bundles of the hosts differ after an interrupted write, this is their union: the next update then rewrites
-   * them.
-   */
+  /** If the hosts' bundles differ after an interrupted write, returns their union. The next update then rewrites them. */
   async bundle(): Promise<Record<string, string> | undefined> {
     const all = await this.#each(async (host) => sectionsOf(await host.ssh.run(readFolderScript(host.layout().trust))));
     const bundles = new Set(all.flatMap((files) => files[TRUST_BUNDLE_KEY] ?? []));
@@ -67,7 +64,7 @@ export class CertificateFiles implements HostsCertificates {
     return { ...foreign, ...Object.assign({}, ...all), [TRUST_BUNDLE_KEY]: normalizeTrust([...bundles].join("\n")) };
   }
 
-  /** The CAs that members accept until they are taken over, as a trust bundle. */
+  /** The CAs that members trust until they are adopted, as a trust bundle. */
   async #foreignBundle(): Promise<Record<string, string> | undefined> {
     const members = await this.#each((host) => host.foreignMember());
     const pems = (await Promise.all(members.map((member) => member?.cas() ?? ""))).filter((pem) => pem !== "");

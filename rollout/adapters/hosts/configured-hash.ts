@@ -11,8 +11,8 @@ import {
 } from "../../../manifests";
 
 /**
- * The hash that the config gives a member's service file; undefined if it asks for another file. The hash in the file itself
- * may be that of an earlier list of hosts, which is no reason for a restart.
+ * The hash that the config gives a member's unit file, or undefined if the config calls for a different file. The hash
+ * in the file itself may come from a previous list of hosts, which is no reason for a restart.
  */
 export function configuredHash(spec: EtcdSpec, member: string, unit: string): string | undefined {
   const annotations = annotationsIn(environmentOf(unit));

@@ -1,7 +1,7 @@
 /**
- * The time of modification that a copied etcd gets, in seconds since 1970; undefined if nobody copies one. It is made from
- * the digest in the file's name. So one look at the time tells whether a file, or the file of a running process, is the
- * one that was copied: to compute its digest at every look would take too long.
+ * The modification time that a copied etcd binary gets, in seconds since 1970, or undefined if the binary is not
+ * copied. It is derived from the digest in the file name, so the time alone shows whether a file, or the executable of
+ * a running process, is the copied one. Computing the digest at every check would take too long.
  */
 export function stampOf(binary: string): string | undefined {
   const [, digits] = /\/pulumi-etcd\/etcd-([0-9a-f]{7})[0-9a-f]*$/.exec(binary) ?? [];

@@ -17,7 +17,7 @@ import {
 import type { HostTrial } from "../../ports";
 import { removeSchedule, removeServices, removeUnit, SECTION, uninstallLines } from "./scripts";
 
-/** The script of an update that was killed runs on. The next one waits for it. */
+/** A script keeps running when its update is killed, so the next script waits for it. */
 function lockData({ dataDir }: HostsSpec): string[] {
   return [`if [ -d ${quote(dataDir)} ]; then exec 8<${quote(dataDir)}; flock 8; fi`];
 }
@@ -27,7 +27,10 @@ function setAside({ dataDir }: HostsSpec): string {
   return `if [ -d ${member} ]; then mv -T ${member} "$(mktemp -d ${member}.left.XXXXXX)"; fi`;
 }
 
-/** Removes the member's service and its data. A part of the data must never be taken for all of it. */
+/**
+ * Removes the member's service and its data. The data is moved before it is deleted, so that partial data is never
+ * mistaken for complete data.
+ */
 export function wipeScript(hosts: HostsSpec, keeps: boolean): string {
   const { staging, kept } = layoutOf(hosts);
   const [member, toDelete] = [quote(`${hosts.dataDir}/member`), quote(`${staging}/.deleted`)];
@@ -48,7 +51,7 @@ export function releaseScript(hosts: HostsSpec): string {
   return shellScript([...uninstallLines(hosts), setAside(hosts)]);
 }
 
-/** Prints the paths of those that are missing. */
+/** Prints the paths of the missing tools. */
 export function toolsScript(hosts: HostsSpec, tools: Tool[]): string {
   return shellScript(tools.map((tool) => quote(toolPath(hosts, tool))).map((path) => `[ -x ${path} ] || echo ${path}`));
 }
@@ -70,7 +73,7 @@ export function scheduleScript(hosts: HostsSpec, files: HostFile[]): string {
   ]);
 }
 
-/** Shell function: runs etcdutl. If that fails, the script ends with the sections `code` and `reason`. */
+/** A shell function that runs etcdutl. If etcdutl fails, the script prints the `code` and `reason` sections and exits. */
 function etcdutl(hosts: HostsSpec): string[] {
   return [
     "etcdutl() {",
@@ -82,7 +85,7 @@ function etcdutl(hosts: HostsSpec): string[] {
   ];
 }
 
-/** Only a snapshot ends with its checksum. */
+/** Only a snapshot ends with a checksum. */
 function sourceOf(hosts: HostsSpec, from: HostTrial["from"]): string[] {
   if (from && "snapshot" in from) return [from.snapshot];
   return [`${from ? `${layoutOf(hosts).staging}/${from.copy}` : hosts.dataDir}/${DATABASE}`, "--skip-hash-check"];
@@ -108,14 +111,14 @@ export function trialScript(hosts: HostsSpec, from: HostTrial["from"], place: Tr
   ]);
 }
 
-/** Prints nothing while the etcd of a trial runs, and else the sections `code` and `reason`. */
+/** Prints nothing while the test restore's etcd is running. Otherwise prints the `code` and `reason` sections. */
 export function trialExitScript(hosts: HostsSpec): string {
   const service = quote(trialService(hosts));
   return shellScript([
     `state=$(systemctl show ${service} --property=ActiveState,ExecMainCode,ExecMainStatus)`,
     "case $state in *ActiveState=activ*) return 0 ;; esac",
     `echo "${SECTION}code"`,
-    // Any other code than 1 means that a signal has ended the process.
+    // An ExecMainCode above 1 means that a signal killed the process.
     'case $state in *ExecMainCode=[2-9]*) echo 128 ;; *) echo "$state" | sed -n "s/^ExecMainStatus=//p" ;; esac',
     `echo "${SECTION}reason"`,
     `journalctl --quiet --lines=60 --output=cat _SYSTEMD_UNIT=${service} 2>/dev/null || true`,
@@ -137,7 +140,7 @@ export function endTrialScript(hosts: HostsSpec, copies: string[]): string {
   ]);
 }
 
-/** The data appears in one step, and only where there is none. */
+/** The data appears atomically, and only if the member has none. */
 export function writeDataScript(hosts: HostsSpec, copy: string, flags: string[]): string {
   const written = `${layoutOf(hosts).staging}/.written`;
   return shellScript([

@@ -47,8 +47,8 @@ function keptIn(text: string, host: Host): KeptData {
 }
 
 /**
- * Each file of etcd's log begins with two frames: a checksum, then the IDs of member and cluster. A frame has its length in
- * 8 bytes, and is padded to a multiple of 8.
+ * Each etcd WAL file starts with two frames: a checksum, then the member and cluster IDs. A frame starts with an 8-byte
+ * length, and is padded to a multiple of 8 bytes.
  */
 function idsIn(head: Buffer): Pick<HostFacts, "clusterId" | "memberId"> {
   try {

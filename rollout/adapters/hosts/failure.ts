@@ -1,9 +1,9 @@
-/** sudo warns before every command if the host does not know its own name. This is never the reason of a failure. */
+/** sudo warns before every command if the host cannot resolve its own name. This is never the cause of a failure. */
 const WARNING = /^sudo: unable to resolve host /;
 
 /**
- * Why a command failed: the end of its error output. This does not contain the script, because the shell never quotes
- * that. If sudo has refused the command, the text says what to allow.
+ * Why a command failed, from the end of its error output. That output never contains the script, because the shell does
+ * not quote it. If sudo refused the command, the text says what to allow.
  */
 export function describeFailure(stderr: string, code: number | null, user: string): string {
   const lines = stderr

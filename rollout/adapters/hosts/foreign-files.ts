@@ -4,8 +4,8 @@ import type { ForeignMember } from "./adoption";
 import type { HostState } from "./host-state";
 
 /**
- * What somebody else has on a host, where this program would write. `adopts`: the service may be taken over, with its
- * data.
+ * Finds other people's services and files on a host, in places where this program would write. `adopts`: whether the
+ * service and its data may be adopted.
  */
 export function foreignFileProblems(
   name: string,
@@ -23,7 +23,7 @@ export function foreignFileProblems(
       fix: "To take over the etcd that it runs, set adopt. Otherwise set another name, or remove that service, with its package if it has one",
     });
   }
-  // An interrupted installation has written the next service file, and the data may be the member's own.
+  // An interrupted installation has already written the next unit file, so the data may be the member's own.
   const isOwn = (installed || next) && (place.dataDir ?? dataDir) === dataDir;
   if (data.length > 0 && !isOwn && kept === "" && !(foreign !== undefined && adopts)) {
     problems.push({

@@ -4,14 +4,14 @@ import { Failure, type LivePod } from "../../ports";
 import { releaseScript } from "./data-scripts";
 import type { Host } from "./host";
 
-/** A member may have its new machine under the same name. */
+/** Includes the address, because the member's new machine may have the same name. */
 export function formerPodName({ name, address }: HostSpec): string {
   return `${name}@${address}`;
 }
 
-/** The machines of the last update that the config has dropped. Any of them may be dead. */
+/** The hosts from the last update that were removed from the config. Any of them may be dead. */
 export class FormerHosts {
-  /** So that a dead machine costs one timeout. */
+  /** Remembers failed hosts, so that a dead one costs only one timeout. */
   private readonly silent = new Map<string, Error>();
 
   constructor(
@@ -31,7 +31,7 @@ export class FormerHosts {
     await this.ask(name, async (host) => {
       const { record, nextText } = await host.state();
       const { member, address } = placeIn(nextText);
-      // The machine may be one of the present hosts, or serve another cluster by now.
+      // The machine may be one of the current hosts, or may belong to another cluster by now.
       if (record?.[OWNER] === owner && member === name && address === host.place.address)
         await host.ssh.run(releaseScript(this.spec));
     });

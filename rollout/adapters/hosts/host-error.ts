@@ -8,7 +8,7 @@ export type HostReason =
   | "HostKey"
   /** The SSH server refused the user, or there is no key to log in with. */
   | "Authentication"
-  /** The SSH server does not forward connections, so members cannot be asked. */
+  /** The SSH server does not forward connections, so members cannot be queried. */
   | "Forwarding"
   /** A command on the host failed. */
   | "Command"
@@ -40,7 +40,7 @@ export class HostError extends Failure {
   }
 }
 
-/** One failure with these lines, for calls to several hosts. It counts as no answer if one host gave none. */
+/** Combines the failures of calls to several hosts. The result is `no-answer` if any host did not answer. */
 export function jointFailure(results: PromiseSettledResult<unknown>[], lines: string[]): Failure {
   const errors: unknown[] = results.flatMap((each) => (each.status === "rejected" ? [each.reason] : []));
   const silence = errors.find((error) => isFailure(error, "no-answer"));

@@ -4,7 +4,7 @@ import { utils } from "ssh2";
 import type { SshAccess } from "../../../config";
 import { expandHome } from "../home";
 
-/** Signature algorithms of a key type, if they are not named like the type. */
+/** The signature algorithms of a key type, where their names differ from the type's. */
 const ALGORITHMS: Record<string, string[]> = { "ssh-rsa": ["rsa-sha2-512", "rsa-sha2-256"] };
 
 /** Key types that `ssh2` supports, best first. */
@@ -12,7 +12,7 @@ const KNOWN_TYPES = ["ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384"
 
 /** The key that a host must have. It is known before anything is sent to the host. */
 export interface ExpectedKey {
-  /** Why a key, in the protocol's format, is not the host's key; undefined if it is. */
+  /** Why a key, in SSH wire format, is not the host's key. Undefined if it is. */
   rejection(key: Buffer): string | undefined;
   /** Algorithms to request, so that a host with several keys uses the known one. Absent: all algorithms. */
   algorithms?: string[];

@@ -16,55 +16,55 @@ import { stampOf } from "./copied-binary";
 export interface HostState {
   /** Annotations of the template from which the running process was started; absent if none runs. */
   running?: Record<string, string>;
-  /** Annotations of the installed service file; absent if none is installed. */
+  /** Annotations of the installed unit file; absent if none is installed. */
   installed?: Record<string, string>;
-  /** Annotations of the next service file, which may not be installed yet. */
+  /** Annotations of the next unit file, which may not be installed yet. */
   next?: Record<string, string>;
   /**
-   * Whether somebody has edited the installed service file (it differs from the next one, but has its hash), or made the
-   * member run another program than the copied etcd.
+   * Whether somebody has edited the installed unit file (it has the next unit file's hash, but different content), or
+   * made the member run a program other than the copied etcd.
    */
   edited: boolean;
   installedText: string;
-  /** The next service file. */
+  /** The next unit file. */
   nextText: string;
-  /** Whether the member has that file, but for the hash, which changes with the list of hosts. */
+  /** Whether the installed unit file matches the next one, apart from the hash, which changes with the list of hosts. */
   isUpToDate: boolean;
-  /** Whether the copied etcd, which the next service file starts, is missing or was replaced. */
+  /** Whether the copied etcd, which the next unit file starts, is missing or was replaced. */
   lacksBinary: boolean;
   /** Annotations of the workload. */
   record?: Record<string, string>;
   /** Certificates and CAs that etcd reads, and the trust bundle for clients on the same host. */
   needed: string[];
-  /** The files in the folder for certificates. */
+  /** The files in the certificate directory. */
   files: string[];
-  /** The first names in the data directory. */
+  /** The first few entries in the data directory. */
   data: string[];
-  /** The first files in the folder for certificates, if this program has never written to the host. */
+  /** The first few files in the certificate directory, if this program has never written to the host. */
   foreignFiles: string[];
-  /** Service file of the same name that was not written by this program. Its package may have installed it. */
+  /** A unit file with the same name that this program did not write. A package may have installed it. */
   foreign?: string;
-  /** Whether somebody has replaced this program's service file with another. The member then counts as installed and edited. */
+  /** Whether somebody has replaced this program's unit file. The member then counts as installed and edited. */
   overwritten: boolean;
   /** The paths of the certificates that the host had before its adoption. */
   formerFiles: string[];
-  /** Whether the config folder has files, and only its owner may enter it. */
+  /** Whether the config directory contains files, and only its owner may enter it. */
   hasPrivateFolder: boolean;
-  /** Whether there is a program at the path of the spec. */
+  /** Whether there is a binary at the spec's path. */
   hasBinary: boolean;
-  /** The certificate in the server's folder, PEM. */
+  /** The server certificate, as PEM. */
   leaf: string;
   /** Properties of the service, as `systemctl show` prints them. */
   service: Record<string, string>;
-  /** The end of the member's log, if its service has failed and does not run again yet. */
+  /** The tail of the member's log, if its service has failed and is not running again yet. */
   log: string;
-  /** The first bytes of a file of etcd's write-ahead log; absent if there is none. */
+  /** The first bytes of an etcd WAL file; absent if there is none. */
   logHead?: Buffer;
   /** The free space for the data directory, in bytes; absent if that does not exist. */
   freeBytes?: number;
   /** The content of bootstrap.env. */
   bootstrap: string;
-  /** The mark of data that was kept; empty if there is none. */
+  /** The marker for kept data; empty if there is none. */
   kept: string;
   hasLease: boolean;
   place: UnitPlace;
@@ -121,7 +121,7 @@ export function readState(hosts: HostsSpec, sections: Record<string, string>): H
   };
 }
 
-/** Whether a program, by the time of its modification, is not the copied etcd that the next service file starts. */
+/** Whether a program's modification time shows that it is not the copied etcd that the next unit file starts. */
 function isOtherProgram({ binary }: HostsSpec, modified = "", next: string): boolean {
   const stamp = next.includes(`\nExecStart=${binary} `) ? stampOf(binary) : undefined;
   return stamp !== undefined && !["", stamp].includes(modified.trim());
@@ -132,7 +132,7 @@ function filesIn(unit: string, { trust }: HostLayout): string[] {
   return own.length > 0 ? [...new Set([...own, `${trust}/${TRUST_BUNDLE_KEY}`])] : [];
 }
 
-/** The service file that systemd uses, or would use, for a service that was not installed by this program. */
+/** The unit file that systemd uses, or would use, for a service that this program did not install. */
 function foreignUnit(unit: string, written: string, { LoadState, FragmentPath }: Record<string, string>) {
   if (FragmentPath) return FragmentPath;
   // systemd has no file for some services, such as masked ones.

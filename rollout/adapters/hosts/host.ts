@@ -34,10 +34,10 @@ import { nameIn } from "./verified-name";
 /** Enough for a large binary over a slow connection. */
 const UPLOAD_TIMEOUT_MS = 600_000;
 
-/** Stands for the template hash of a member that does not run and is not about to start. */
+/** Placeholder for the template hash of a member that is not running and is not about to start. */
 const STOPPED = "stopped";
 
-/** Stands for the template hash of a member whose service file somebody has edited, or whose etcd was replaced. */
+/** Placeholder for the template hash of a member whose unit file was edited, or whose etcd binary was replaced. */
 const EDITED = "edited";
 
 /** Whether systemd has stopped a service for good: it is not restarting, and systemd will not try again. */
@@ -45,7 +45,7 @@ function isIdle({ ActiveState = "", Job = "" }: Record<string, string>): boolean
   return !/[1-9]/.test(Job) && ["inactive", "failed"].includes(ActiveState);
 }
 
-/** The journal also has the errors of earlier starts, so the disk has the last word on missing data. */
+/** The journal also contains errors from previous starts, so the disk decides whether data is missing. */
 function exitOf({ log, logHead, bootstrap }: HostState): ExitCause {
   const cause = exitCause(log);
   if (cause !== "not-joined") return cause;
@@ -60,7 +60,7 @@ function digestOf(file: string): string {
 /** One host of the cluster. */
 export class Host {
   readonly #readiness = new Readiness((path, timeoutMs) => this.#page(path, timeoutMs));
-  /** As of the last look. */
+  /** As of the last call to `state`. */
   #isOverwritten = false;
 
   constructor(
@@ -68,7 +68,7 @@ export class Host {
     readonly place: HostSpec,
     readonly ordinal: number,
     private readonly hosts: HostsSpec,
-    /** Whether a member that somebody else has set up may be taken over. */
+    /** Whether a member that somebody else set up may be adopted. */
     private readonly adopts: boolean,
   ) {}
 
@@ -82,19 +82,19 @@ export class Host {
     return state;
   }
 
-  /** Whether etcd's log is in another folder than that of the config. */
+  /** Whether etcd's WAL is in a different directory than the config specifies. */
   async hasLogElsewhere(dataDir = this.hosts.dataDir): Promise<boolean> {
     if (dataDir === this.hosts.dataDir) return false;
     return Boolean(sectionsOf(await this.ssh.run(inspectScript({ ...this.hosts, dataDir }))).head);
   }
 
-  /** The member that somebody else has set up; undefined if none runs, or if it may not be taken over. */
+  /** The member that somebody else set up. Undefined if none is running, or if it may not be adopted. */
   async foreignMember(): Promise<ForeignMember | undefined> {
     if (!this.adopts && !this.#isOverwritten) return undefined;
     return findForeignMember(this.ssh, this.hosts.service, dialledAddress(this.place));
   }
 
-  /** Keeps what the member needs of its former installation. An installer that has run again has nothing to add. */
+  /** Keeps what the member needs from its old installation. Skipped if an installer has overwritten this program's unit. */
   async prepareTakeover(): Promise<void> {
     if (!this.#isOverwritten) await (await this.foreignMember())?.prepareTakeover(this.hosts);
   }
@@ -132,8 +132,8 @@ export class Host {
       return foreign === undefined ? undefined : (await this.foreignMember())?.pod(this.name, this.ordinal);
     if (state.overwritten && !running) return this.#overwrittenPod(state);
     const terminating = service.ActiveState === "deactivating";
-    // The hash is that of the running process, or of the service file that systemd is about to start. A stopped member
-    // gets a hash that no template has, so that the walk starts it.
+    // The hash is that of the running process, or of the unit file that systemd is about to start. A stopped member
+    // gets a hash that no template has, so that the rolling restart starts it.
     const found = (running ?? (isIdle(service) ? { [TEMPLATE_HASH]: STOPPED } : installed))[TEMPLATE_HASH] ?? STOPPED;
     const hash = edited && found === installed[TEMPLATE_HASH] ? EDITED : found;
     const present = hash === installed[TEMPLATE_HASH] && this.#presentHash(state, spec);
@@ -157,15 +157,15 @@ export class Host {
     };
   }
 
-  /** The hash of the installed service file with today's list of hosts, if that is known. */
+  /** The hash that the installed unit file would have with the current list of hosts, if known. */
   #presentHash({ isUpToDate, next, installedText }: HostState, spec?: EtcdSpec): string | undefined {
     if (isUpToDate) return next![TEMPLATE_HASH];
-    // A failed update has left another next file, which a revert replaces without a restart.
+    // A failed update may have left a different next unit file, which a revert replaces without a restart.
     const configured = spec && configuredHash(spec, this.name, installedText);
     return configured === next?.[TEMPLATE_HASH] ? undefined : configured;
   }
 
-  /** Writes files and creates the folders for them. */
+  /** Writes files and creates their directories. */
   async write(files: HostFile[]): Promise<void> {
     await this.ssh.run(writeScript(this.hosts, files));
   }
@@ -175,8 +175,8 @@ export class Host {
   }
 
   /**
-   * Installs the next service file and restarts the member. Does nothing and returns `gone` if the member's template
-   * hash is no longer the expected one.
+   * Installs the next unit file and restarts the member. Does nothing and returns `gone` if the member's template hash
+   * is no longer the expected one.
    */
   async activate(expected: string): Promise<"evicted" | "gone"> {
     const output = await this.ssh.run(activateScript(this.hosts, expected));
@@ -196,7 +196,7 @@ export class Host {
     });
   }
 
-  /** The same for a tool that comes with it. */
+  /** Like `upload`, for a tool that ships with etcd. */
   uploadTool(tool: Tool, file: string): Promise<void> {
     return this.#copy(toolPath(this.hosts, tool), digestOf(file), () => file);
   }
@@ -213,8 +213,8 @@ export class Host {
   }
 
   /**
-   * An error if the SSH server forwards no connections, so that members cannot be asked. No member needs to run: if the
-   * host refuses the connection, the server has forwarded it.
+   * Returns an error if the SSH server does not forward connections, so that members cannot be queried. No member needs
+   * to be running: even a refused connection shows that the server forwarded it.
    */
   async lacksForwarding(): Promise<string[]> {
     try {

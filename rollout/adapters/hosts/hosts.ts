@@ -36,13 +36,13 @@ import { Ssh } from "./ssh";
 import { type Place, SshTransport } from "./transport";
 
 /**
- * The members on hosts. Each is a systemd service. Its template is the next service file, which is written to every host
- * next to the installed one; a restart installs that file.
+ * The members on hosts. Each is a systemd service. Its template is the next unit file, which is written to every host
+ * alongside the installed one; a restart installs that file.
  *
- * Without a memory, nothing is cached between two calls.
+ * Without a `Memory`, nothing is cached between calls.
  */
 export class HostsAdapter implements MembersPort, UnitRestarting {
-  /** This and the other ports to the same hosts. */
+  /** This adapter and the other ports for the same hosts. */
   readonly ports: Pick<HostsPorts, keyof PlatformPorts | "hosts" | "snapshots">;
   readonly #hosts: Host[];
   readonly #former: Host[];
@@ -66,7 +66,7 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
       return ssh.gone ? [] : [new Host(new Ssh(ssh, memory), place, ordinal, this.#spec, this.#adopts)];
     });
     this.#former = (access.former ?? []).map((ssh) => {
-      // Its answers must not be remembered as those of the member's new machine.
+      // Its responses must not be cached as those of the member's new machine.
       const own = new Ssh({ ...ssh, name: formerPodName(ssh.place) });
       return new Host(own, ssh.place, this.#hosts.length, this.#spec, false);
     });
@@ -101,12 +101,12 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
     await Promise.all([...this.#hosts, ...this.#former].map(({ ssh }) => ssh.close()));
   }
 
-  /** The hosts' present time, in milliseconds since 1970; undefined before the first `ping`. */
+  /** The hosts' current time, in milliseconds since 1970; undefined before the first `ping`. */
   get serverTime(): number | undefined {
     return this.#aheadMs === undefined ? undefined : Date.now() + this.#aheadMs;
   }
 
-  /** Throws an error with all missing prerequisites of all hosts. */
+  /** Throws an error that lists every missing prerequisite on every host. */
   async ping(): Promise<number | undefined> {
     await (this.#memory?.recall([], () => this.#inspect()) ?? this.#inspect());
     return this.serverTime;
@@ -126,7 +126,7 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
       result.status === "rejected" ? [(result.reason as Error).message] : result.value,
     );
     if (lines.length > 0) throw jointFailure(found, lines);
-    // One host with a wrong clock does not count.
+    // Use the median, so that one host with a wrong clock has no effect.
     this.#aheadMs = aheads.sort((a, b) => a - b)[aheads.length >> 1];
   }
 
@@ -136,10 +136,10 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
     if (written.length < states.length) {
       const foreign = (await this.#foreignMembers())[0];
       if (foreign) return this.#set(FOREIGN_TEMPLATE, await foreign.template(spec));
-      // The first update writes the service file to every host before it installs any.
+      // The first update writes the unit file to every host before it installs any.
       if (states.every(({ installed, next, logHead }) => !installed && !(next && logHead))) return undefined;
     }
-    // A host without data may have run an old install script.
+    // Prefer hosts with data, because a host without data may have run an old install script.
     const best = [...written.filter(({ logHead }) => logHead), ...written];
     const template = best[0]?.next ?? states.find(({ installed }) => installed)?.installed;
     const hashes = new Set(states.map(({ next }) => next?.[TEMPLATE_HASH]));
@@ -147,7 +147,7 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
     const record = best.find((state) => state.record !== undefined)?.record;
     const set = this.#set(hashes.size === 1 ? hash : `mixed-${[...hashes].join("-")}`, {
       annotations: { ...record, ...newestNotes(states.map(({ notes }) => notes))?.annotations },
-      // If the hosts have different templates, leave the hash out: the walk then writes the template again.
+      // If the hosts have different templates, omit the hash, so that the rolling restart writes the template again.
       templateAnnotations: hashes.size === 1 ? { ...others, [TEMPLATE_HASH]: hash } : others,
     });
     return states.some(({ installed }) => installed) ? set : { ...set, replicas: 0 };
@@ -167,7 +167,7 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
     };
   }
 
-  /** The members that somebody else has set up, and that may be taken over. */
+  /** The members that somebody else set up, and that may be adopted. */
   async #foreignMembers(): Promise<ForeignMember[]> {
     return (await this.#each((host) => host.foreignMember())).filter((member) => member !== undefined);
   }
@@ -176,7 +176,7 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
     return (await this.#each((host) => host.pod(spec))).filter((pod) => pod !== undefined);
   }
 
-  /** Writes the next service file, and the binary and the trust bundle that the service file refers to. */
+  /** Writes the next unit file, and the binary and trust bundle that it refers to. */
   async setTemplate(workload: KubeObject): Promise<void> {
     const { metadata, spec } = workload as HostSet;
     const revision = spec.template.metadata.annotations[TRUST_REVISION];

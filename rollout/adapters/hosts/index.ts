@@ -7,7 +7,10 @@ import { HostsAdapter } from "./hosts";
 
 export { HostsAdapter } from "./hosts";
 
-/** The engine's ports to the hosts of a spec. `close` closes the SSH connections. With `memory` they must only read. */
+/**
+ * The engine's ports for the hosts of a spec. `close` closes the SSH connections. With `memory`, use them only for
+ * reads.
+ */
 export function openHosts(
   spec: EtcdSpec,
   access: HostsAccess,

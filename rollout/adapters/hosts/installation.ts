@@ -32,11 +32,11 @@ import type { HostState } from "./host-state";
 import type { NotesFiles } from "./notes";
 import { readFolderScript, removeScript, retireScript, sectionsOf, uninstallScript } from "./scripts";
 
-/** What is installed on the hosts: finds what others have there, and starts, restores and removes members. */
+/** Manages what is installed on the hosts: detects existing installations, and starts, restores and removes members. */
 export class Installation implements HostsPort, HostsStopping, HostsDeleting {
   readonly #hosts: Host[];
   readonly #spec: HostsSpec;
-  /** Whether members that somebody else has set up may be taken over. */
+  /** Whether members that somebody else set up may be adopted. */
   readonly #adopts: boolean;
   readonly #upload: HostsAccess["upload"];
   readonly #notes: NotesFiles;

@@ -6,8 +6,8 @@ import { HostError } from "./host-error";
 import { exchangeScript, removeScript } from "./scripts";
 
 /**
- * The Lease as a file on the first host. The file's digest stands for Kubernetes' `resourceVersion`: a write fails if
- * another update has changed the file since it was read.
+ * The Lease as a file on the first host. The file's digest takes the place of Kubernetes' `resourceVersion`: a write
+ * fails if another update has changed the file since it was read.
  */
 export class LeaseFile implements HostsLock {
   constructor(private readonly host: Host) {}

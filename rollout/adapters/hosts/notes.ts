@@ -2,14 +2,14 @@ import type { LedgerStore } from "../../ports";
 import type { Host } from "./host";
 import type { LeaseFile } from "./lease-file";
 
-/** What updates remember on the hosts. Any machine may be lost, so each has a copy, and the newest one counts. */
+/** State that updates store on the hosts. Any machine may be lost, so each has a copy, and the newest copy wins. */
 export interface Notes {
   serial: number;
   ledger?: string | undefined;
   annotations?: Record<string, string> | undefined;
 }
 
-/** Earlier versions have the ledger as an annotation of the Lease. */
+/** Older releases stored the ledger in this annotation of the Lease. */
 const IN_LEASE = "pulumi-etcd/ledger";
 
 /** A copy that cannot be read is replaced by the next write. */
@@ -42,7 +42,8 @@ export class NotesFiles implements LedgerStore {
 
   async change(part: Omit<Notes, "serial">, inUse?: string): Promise<void> {
     const old = await this.newest();
-    // By the clock, so that a disk that comes back does not overrule a cluster that was restored meanwhile.
+    // Based on the clock, so that an old disk that comes back cannot override a cluster that was restored in the
+    // meantime.
     const serial = Math.max((old?.serial ?? 0) + 1, Date.now());
     const { notes, inUse: path } = this.hosts[0]!.layout();
     const own = { mode: "0644", owner: "root:root" };

@@ -2,17 +2,17 @@ import type { HttpAnswer } from "../etcd";
 
 const TIMEOUT_MS = 5000;
 
-/** After so long without a look, a member may have had a leader and be in another election. */
+/** After this long without a check, a member may have had a leader and be in another election. */
 const KNOWN_MS = 10_000;
 
 const NO_LEADER = /^etcd_server_has_leader 0$/m;
 
-/** A page of the member's metrics port; undefined without an answer. */
+/** Fetches a page from the member's metrics port. Undefined if there is no response. */
 type Get = (path: string, timeoutMs: number) => Promise<HttpAnswer | undefined>;
 
 /**
- * Whether a member is ready. /readyz waits for a leader, which carries it over an election. Without a quorum every look would
- * wait again, so a member that has used up the time is asked first whether it knows a leader by now.
+ * Whether a member is ready. /readyz waits for a leader, so it rides out an election. Without a quorum, every check
+ * would wait again. So after a timeout, the next check first asks the metrics whether the member has a leader.
  */
 export class Readiness {
   #stalledAt = Number.NEGATIVE_INFINITY;

@@ -23,10 +23,13 @@ import { stampOf } from "./copied-binary";
 /** Begins a section in a script's output. */
 export const SECTION = "pulumi-etcd-section ";
 
-/** Stands for the template hash of whatever runs under a service file that somebody else has written, even if nothing does. */
+/**
+ * Placeholder for the template hash of whatever runs under a unit file that somebody else wrote, even if nothing is
+ * running.
+ */
 export const ANY_FOREIGN = "foreign";
 
-/** A line with which a drop-in decides what the service starts, as a pattern for `grep -E`. */
+/** A `grep -E` pattern for the drop-in lines that determine what the service starts. */
 export const DEFINES_PROCESS =
   "^[[:space:]]*((ExecStart|Type|User|Group|EnvironmentFile|WorkingDirectory)[[:space:]]*=|Environment.*ETCD_)";
 
@@ -39,7 +42,7 @@ const RUNNING = [
   "}",
 ];
 
-/** Shell function that prints when the program of a running service was modified, even if somebody has deleted it. */
+/** Shell function that prints the modification time of a running service's program, even if it has been deleted. */
 const PROGRAM = [
   "program() {",
   '  pid=$(systemctl show "$1" --property=MainPID | sed -n "s/^MainPID=//p")',
@@ -66,7 +69,7 @@ export function inspectScript(hosts: HostsSpec): string {
     `stat -c %Y ${quote(hosts.binary)} 2>/dev/null || true`,
     "section program",
     `program ${service}`,
-    // An installer may leave the last line break out.
+    // An installer may omit the trailing newline.
     "section unit",
     `grep -s "" ${quote(unit)} || true`,
     "section marks",
@@ -79,7 +82,7 @@ export function inspectScript(hosts: HostsSpec): string {
     "section copies",
     `ls ${quote(staging)} 2>/dev/null || true`,
     ...show("leaf", `${tls}/server/tls.crt`),
-    // People write these two, perhaps without a last line break.
+    // Users write these two files by hand, possibly without a trailing newline.
     "section bootstrap",
     `grep -s "" ${quote(bootstrap)} || true`,
     "section kept",
@@ -87,7 +90,7 @@ export function inspectScript(hosts: HostsSpec): string {
     "section lease",
     `ls ${quote(`${state}/lease.json`)} 2>/dev/null || true`,
     "section head",
-    // A folder that cannot be read may have data.
+    // An unreadable directory may contain data.
     `if logs=$(LC_ALL=C ls ${quote(log)} 2>&1); then`,
     '  last=$(echo "$logs" | grep "[.]wal$" | tail -n 1)',
     `  if [ "$last" != "" ]; then echo; od -An -v -tx1 -N 96 ${quote(log)}/"$last" 2>/dev/null || true; fi`,
@@ -95,14 +98,14 @@ export function inspectScript(hosts: HostsSpec): string {
     "section files",
     `find ${quote(tls)} -type f 2>/dev/null || true`,
     "section data",
-    // A new file system has `lost+found`. The others are folders that updates have set aside.
+    // A new file system has `lost+found`. The other names are directories that updates have set aside.
     `ls -A ${quote(hosts.dataDir)} 2>/dev/null | grep -vxE "lost[+]found|member[.](left[.].*|without-log[.].*|restore)" | head -n 4 || true`,
     "section free",
-    // The blocks that users other than root may fill, and their size.
+    // The number of blocks available to non-root users, and the block size.
     `stat -f -c "%a %S" ${quote(hosts.dataDir)} 2>/dev/null || true`,
     "section log",
-    // Only if systemd has started the service again because it had failed, or is about to. systemd's own lines about the
-    // service are left out.
+    // Only if systemd has restarted the service after a failure, or is about to. Omits systemd's own lines about the
+    // service.
     `case $(systemctl show ${service} --property=ActiveState,Result,NRestarts) in`,
     "  *ActiveState=active*) ;;",
     `  *NRestarts=[1-9]*) ${lastLines} ;;`,
@@ -110,7 +113,7 @@ export function inspectScript(hosts: HostsSpec): string {
     `  *) ${lastLines} ;;`,
     "esac",
     "section foreignFiles",
-    // This program makes the folder for its state before it writes any certificate.
+    // This program creates its state directory before it writes any certificate.
     `if [ ! -e ${quote(state)} ]; then find ${quote(tls)} ! -type d 2>/dev/null | head -n 4; fi`,
     "section private",
     `[ -e ${quote(state)} ] || find ${quote(hosts.configDir)} -maxdepth 0 ! -empty ! -perm -o=x 2>/dev/null || true`,
@@ -141,7 +144,10 @@ export function sectionsOf(output: string): Record<string, string> {
   );
 }
 
-/** Prints the host's time in seconds since 1970, and one line for each prerequisite that the host lacks. A takeover finds a missing etcd by itself. */
+/**
+ * Prints the host's time in seconds since 1970, and one line for each missing prerequisite. An adoption checks for a
+ * missing etcd binary separately.
+ */
 export function lacksScript(hosts: HostsSpec, uploads: boolean, adopts = false): string {
   const isForeign = adopts ? `[ ! -e ${quote(layoutOf(hosts).nextUnit)} ] || ` : "";
   return shellScript([
@@ -158,7 +164,7 @@ export function lacksScript(hosts: HostsSpec, uploads: boolean, adopts = false):
   ]);
 }
 
-/** Creates the user and the folders, then writes each file atomically. */
+/** Creates the user and the directories, then writes each file atomically. */
 export function writeScript(hosts: HostsSpec, files: HostFile[]): string {
   return shellScript([...beforeWriting(hosts), ...files.flatMap(putFile)]);
 }
@@ -177,8 +183,8 @@ function beforeWriting(hosts: HostsSpec): string[] {
 }
 
 /**
- * Folders that somebody else may have made stay as they are: a member that is not taken over yet may run on the data as
- * another user, and the config folder may have other files.
+ * Leaves directories alone that somebody else may have created: a member that is not adopted yet may be running on the
+ * data as another user, and the config directory may contain other files.
  */
 function ensureFolder({ dataDir, configDir }: HostsSpec, folder: HostFolder): string[] {
   const path = quote(folder.path);
@@ -187,19 +193,22 @@ function ensureFolder({ dataDir, configDir }: HostsSpec, folder: HostFolder): st
   return [`case $(stat -c %a ${path} 2>/dev/null) in *[1357]) ;; *)`, ...makeFolder(folder), ";; esac"];
 }
 
-/** The drop-ins that this program writes. Those of users come later in the alphabet, and so take precedence. */
+/** The drop-ins that this program writes. Users' drop-ins sort after them, and so take precedence. */
 const [MOUNTS, ADOPTED] = ["10-pulumi-etcd-mounts.conf", "10-pulumi-etcd-adopted.conf"];
 
 const ROOTS = { mode: "0644", owner: "root:root" };
 
-/** Shell function: whether this program has written the service file. */
+/** Shell function that tests whether this program wrote the unit file. */
 const isOwn = (unit: string) => `own() { grep -qs '^Environment="PULUMI_ETCD_TEMPLATE_HASH=' ${unit}; }`;
 
 /**
- * Installs the next service file and restarts the member, if the member's template hash is still `expected` (`absent`:
- * no service file is installed; `stopped`: the member does not run; `edited`: somebody has edited the service file, or replaced the copied etcd;
- * `process-ID` or `foreign`: somebody else has written the service file).
- * systemd completes the restart even if the SSH connection breaks.
+ * Installs the next unit file and restarts the member, if the member's template hash is still `expected`. systemd
+ * completes the restart even if the SSH connection breaks. `expected` can also be:
+ *
+ * - `absent`: no unit file is installed.
+ * - `stopped`: the member is not running.
+ * - `edited`: somebody has edited the unit file, or replaced the copied etcd.
+ * - `process-ID` or `foreign`: somebody else wrote the unit file.
  */
 export function activateScript(hosts: HostsSpec, expected: string): string {
   const { adopted, dropIns, installed, nextUnit, replaced, unit } = layoutOf(hosts);
@@ -228,17 +237,17 @@ export function activateScript(hosts: HostsSpec, expected: string): string {
     "    *ActiveState=inactive* | *ActiveState=failed*) now=stopped ;;",
     "  esac",
     "fi",
-    // The same rule as in `isEdited`.
+    // The same rule as for `edited` in `readState`.
     `if [ "$now" != stopped ] && grep -qF "_TEMPLATE_HASH=$now" ${quote(nextUnit)}; then`,
     `  if [ -e ${unit} ] && ! cmp -s ${unit} ${quote(nextUnit)}; then now=edited; fi`,
     '  if [ "$other" != "" ]; then now=edited; fi',
     "fi",
     `if [ "$now" != ${quote(expected)} ]; then echo gone; return 0; fi`,
     ...makeUser(hosts),
-    // The service file of a member that is taken over is kept, so that a person can go back.
+    // Keep an adopted member's old unit file, so that the user can go back to it.
     `if [ -e ${unit} ] && ! own; then cp -a ${unit} ${replaced}; fi`,
     `mkdir -p -m 0755 ${dropIns}`,
-    // Not in the service file, whose text restarts all members if it changes.
+    // Use a drop-in, because any change to the unit file restarts all members.
     ...putFile({ ...ROOTS, path: `${dropIns}/${MOUNTS}`, content: `[Unit]\nRequiresMountsFor=${hosts.dataDir}` }),
     `if [ -e ${quote(adopted)} ]; then mv -f ${quote(adopted)} ${dropIns}/${ADOPTED}; fi`,
     `put ${unit} 0644 root:root <${quote(nextUnit)}`,
@@ -246,11 +255,11 @@ export function activateScript(hosts: HostsSpec, expected: string): string {
     `former=${quote(hosts.user)}`,
     `case $now in process-* | ${ANY_FOREIGN})`,
     `  for each in $(grep -lsE ${quote(DEFINES_PROCESS)} ${dropIns}/*.conf); do mv -f "$each" "$each.replaced"; done`,
-    // A process of another user leaves files of that user, whoever owns the folder.
+    // A process that runs as another user leaves files owned by that user, whoever owns the directory.
     '  former=$(stat -c %U "/proc/$pid" 2>/dev/null || echo unknown) ;;',
     "esac",
     `systemctl enable --no-reload ${service} >/dev/null 2>&1`,
-    // If the spec names another user than before, that user must own the data.
+    // If the spec names a different user than before, that user must own the data.
     `if [ "$(stat -c %U ${data})" != ${quote(hosts.user)} ] || [ "$former" != ${quote(hosts.user)} ]; then`,
     `  systemctl stop ${service} >/dev/null 2>&1 || true`,
     `  chown -R ${quote(`${hosts.user}:${hosts.user}`)} ${data}`,
@@ -260,14 +269,15 @@ export function activateScript(hosts: HostsSpec, expected: string): string {
       const { path, owner } = leafFolder(hosts, name);
       return `if [ -d ${quote(path)} ]; then chown -R ${quote(owner)} ${quote(path)}; fi`;
     }),
-    // Nothing between these two: systemd would start a failed member from the new file, only for the restart to stop it.
+    // Run these two back to back. Otherwise systemd could start a failed member from the new file, only for the restart
+    // to stop it.
     "systemctl daemon-reload",
     `systemctl restart --no-block ${service}`,
     "echo evicted",
   ]);
 }
 
-/** Prints the files of a folder, each as a section. */
+/** Prints the files in a directory, each as a section. */
 export function readFolderScript(path: string): string {
   return shellScript([
     `for file in ${quote(path)}/*; do`,
@@ -279,7 +289,7 @@ export function readFolderScript(path: string): string {
   ]);
 }
 
-/** Deletes all files of a folder except those to keep. */
+/** Deletes all files in a directory except those in `keep`. */
 export function pruneScript(folder: string, keep: string[]): string {
   const names = keep.map((name) => `! -name ${quote(name)}`).join(" ");
   return shellScript([`find ${quote(folder)} -type f ${names} -delete`]);
@@ -307,7 +317,7 @@ export function removeSchedule(hosts: HostsSpec): string[] {
   ];
 }
 
-/** A service that somebody else has set up, and that was not taken over yet, runs on. */
+/** A service that somebody else set up keeps running if it has not been adopted yet. */
 export function removeServices(hosts: HostsSpec): string[] {
   const service = `${hosts.service}.service`;
   const { dropIns } = layoutOf(hosts);
@@ -339,7 +349,7 @@ export function uninstallLines(hosts: HostsSpec): string[] {
   ];
 }
 
-/** Removes the member's service. A database without a log is set aside: etcd would mix it into a new cluster. */
+/** Removes the member's service. Sets aside a database without a WAL, because etcd would mix it into a new cluster. */
 export function retireScript(hosts: HostsSpec): string {
   const member = quote(`${hosts.dataDir}/member`);
   return shellScript([

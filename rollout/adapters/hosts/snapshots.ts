@@ -84,7 +84,7 @@ export class HostSnapshots implements SnapshotsPort {
     if (exit) throw new HostError("Command", name, exit.reason);
   }
 
-  /** The host, once it has these tools of a copied etcd. */
+  /** Returns the host, after uploading these tools if etcd is copied from this machine. */
   private async having(name: string, tools: Tool[]): Promise<Host> {
     const host = this.hosts.find((each) => each.name === name);
     if (!host) throw new Error(`${name}: no such host`);

@@ -16,23 +16,21 @@ const CONNECT_TIMEOUT_MS = 10_000;
 /** After three intervals without an answer the connection counts as broken. */
 const KEEPALIVE_MS = 5000;
 
-/**
- * Marks the begin of a script's output. The login itself may print something before, such as a greeting in `.bashrc`.
- */
+/** Marks the start of a script's output. The login may print something first, such as a greeting from `.bashrc`. */
 const BEGIN = "pulumi-etcd-begin";
 
-/** The reason with which an SSH server answers if its settings do not allow a connection (RFC 4254, 5.1). */
+/** The reason code that an SSH server returns if its settings prohibit a connection (RFC 4254, 5.1). */
 const PROHIBITED = 1;
 
 /** A socket, or a channel of the jump host's connection. */
 type Link = Duplex & Partial<Pick<Socket, "ref" | "unref">>;
 
-/** An SSH server refuses more commands at once than its setting MaxSessions allows: 10 by default, less if hardened. */
+/** An SSH server rejects more concurrent commands than its MaxSessions setting allows: 10 by default, fewer if hardened. */
 const COMMANDS_AT_ONCE = 4;
 
 /**
- * The reason with which an SSH server answers if there are too many sessions. It counts a session for a moment longer than its
- * client, so a command that has not begun is tried again.
+ * The reason code that an SSH server returns if there are too many sessions. The server counts a session slightly
+ * longer than the client does, so a command that has not started is retried.
  */
 const TOO_MANY = 2;
 const SESSION_TRIES = 20;
@@ -54,7 +52,7 @@ export class Ssh {
   readonly #closed = new WeakSet<Client>();
   readonly #jump: Ssh | undefined;
 
-  /** `memory`: only for callers whose scripts change nothing. */
+  /** Pass `memory` only if the caller's scripts change nothing. */
   constructor(
     readonly access: HostAccess,
     readonly memory?: Memory,
@@ -133,7 +131,7 @@ export class Ssh {
     });
   }
 
-  /** ssh2 throws instead of calling back if the connection has ended a moment ago. `broken`: the error's text then. */
+  /** ssh2 throws instead of calling back if the connection has just closed. `broken`: the error message for that case. */
   #request<T>(
     broken: string,
     send: (resolve: (value: T) => void, reject: (error: unknown) => void) => void,
@@ -232,7 +230,7 @@ export class Ssh {
       });
       try {
         client.connect({ ...config, sock: link });
-        // Each command is several small packets, which would wait for each other.
+        // Each command takes several small packets, which Nagle's algorithm would delay.
         client.setNoDelay(true);
       } catch (error) {
         // ssh2 throws here if it cannot parse the private key.
@@ -353,7 +351,7 @@ function isBusy(error: Error): boolean {
   return (error as Error & { reason?: number }).reason === TOO_MANY;
 }
 
-/** Lets only so many tasks run at the same time. The others wait for their turn, in their order. */
+/** Limits how many tasks run concurrently. The rest wait in FIFO order. */
 class Slots {
   readonly #waiting: (() => void)[] = [];
 
@@ -365,7 +363,7 @@ class Slots {
     try {
       return await task();
     } finally {
-      // The next task takes the place over.
+      // Hand the slot directly to the next task.
       const next = this.#waiting.shift();
       if (next) next();
       else this.free += 1;

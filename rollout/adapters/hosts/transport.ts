@@ -4,7 +4,7 @@ import { type Transport, TransportError } from "../transport";
 import { within } from "../within";
 import type { Ssh } from "./ssh";
 
-/** A host, as far as connections to its member need it. */
+/** The parts of a host that are needed to connect to its member. */
 export interface Place {
   ssh: Ssh;
   /** Opens a connection from the host itself to a port of its member. */
@@ -31,7 +31,7 @@ export class SshTransport implements Transport {
     try {
       return await within(timeoutMs, opening, () => new Error(`no connection within ${timeoutMs} ms`));
     } catch (error) {
-      // Nobody uses a connection that opens after the time limit.
+      // Close a connection that opens after the timeout, since nobody will use it.
       opening.then((connection) => connection.destroy()).catch(() => {});
       throw new TransportError((error as Error).message);
     }

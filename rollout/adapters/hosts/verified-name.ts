@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 
 /**
- * The name for which a member's certificate is verified, if it lacks the name of the host: people often issue
+ * The name to verify a member's certificate against, if the certificate lacks the host's name. People often issue
  * certificates for addresses only. The certificate was read on the host itself, so any of its names will do.
  */
 export function nameIn(certificate: string | undefined, host: string): { host?: string } {

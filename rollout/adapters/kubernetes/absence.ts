@@ -8,9 +8,9 @@ const PAUSE_MS = 500;
 const CONNECT_MS = 5000;
 
 /**
- * Whether the API server is gone: for some time, its name does not exist or nothing listens on its port. No login is needed to
- * find that out. Silence or a missing route proves nothing, because a firewall or a VPN that is down looks the same, and neither
- * does the answer of a proxy.
+ * Whether the API server is gone, meaning that for some time its name does not resolve or nothing listens on its port.
+ * This needs no login. A timeout or a missing route proves nothing, because a firewall or a disconnected VPN looks the
+ * same. A proxy's response proves nothing either.
  */
 export async function isAbsent(
   { address, proxy }: Pick<ApiServer, "address" | "proxy">,
@@ -35,7 +35,7 @@ function isDenied({ hostname, port, protocol }: URL): Promise<boolean> {
   }).finally(() => socket.destroy());
 }
 
-/** A name with several addresses has one error for each. A machine without IPv6 cannot try those of that family. */
+/** A name with several addresses has one error for each. A machine without IPv6 cannot try the IPv6 addresses. */
 export function provesAbsence(error: NodeJS.ErrnoException & { errors?: NodeJS.ErrnoException[] }): boolean {
   const codes = (error.errors ?? [error]).map(({ code = "" }) => code);
   const tried = codes.filter((code) => !["EADDRNOTAVAIL", "EAFNOSUPPORT"].includes(code));

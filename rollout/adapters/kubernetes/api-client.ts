@@ -21,7 +21,7 @@ export interface ApiRequest {
   retryOn?: readonly number[];
   /** Never retry. */
   once?: boolean;
-  /** Reduces the answer before it is remembered. */
+  /** Shrinks the response before it is cached. */
   trim?: (answer: unknown) => unknown;
 }
 
@@ -30,7 +30,7 @@ export interface ApiClientOptions {
   timeoutMs?: number;
   /** Time limit of all attempts together, in milliseconds. Default 20000. */
   retryBudgetMs?: number;
-  /** Answers reads that were made before. Default: every read asks the server. */
+  /** A cache for repeated reads. By default, every read goes to the server. */
   memory?: Memory;
 }
 
@@ -62,12 +62,12 @@ export class ApiClient {
     this.#retryBudgetMs = options.retryBudgetMs ?? 20_000;
   }
 
-  /** The API server's present time, in milliseconds since 1970; undefined before its first answer. */
+  /** The API server's current time, in milliseconds since 1970; undefined before its first response. */
   get serverTime(): number | undefined {
     return this.#way.time;
   }
 
-  /** The same client without its memory. */
+  /** The same client without its cache. */
   forgetful(): ApiClient {
     return new ApiClient(this.#way, { timeoutMs: this.#timeoutMs, retryBudgetMs: this.#retryBudgetMs });
   }
@@ -178,7 +178,7 @@ function isRead({ method, path, query }: ApiRequest): boolean {
   return method === "GET" || query?.dryRun !== undefined || path.startsWith("/apis/authorization.k8s.io/");
 }
 
-/** The API server's Status object, or the start of an answer that is none as its message. */
+/** Parses the API server's Status object. For any other response, uses the start of the text as the message. */
 function serverStatus(text: string): { message: string; reason?: string | undefined } {
   try {
     const { message, reason } = JSON.parse(text) as { message?: string; reason?: string };

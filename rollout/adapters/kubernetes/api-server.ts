@@ -5,14 +5,14 @@ import { type Answer, Connections, type HttpRequest } from "./connections";
 import type { KubeCluster, KubeUser } from "./kubeconfig-file";
 import { type Credentials, Login, type TlsSettings } from "./login";
 
-/** The way to one API server, as one user. Requests and port-forwards share it. */
+/** Access to one API server as one user, shared by requests and port-forwards. */
 export class ApiServer {
   readonly address: string;
   readonly proxy: string | undefined;
   readonly login: Login;
   readonly roundTrip = new RoundTrip();
   #kept: { settings: string; connections: Connections } | undefined;
-  /** The server's time in its last answer, precise to the second, and the local time of that answer. */
+  /** The server's time in its last response, accurate to the second, and the local time of that response. */
   #lastAnswer: { time: number; at: number } | undefined;
 
   constructor(cluster: KubeCluster, user: KubeUser) {
@@ -21,12 +21,12 @@ export class ApiServer {
     this.proxy = cluster["proxy-url"];
   }
 
-  /** Its present time, in milliseconds since 1970; undefined before its first answer. */
+  /** The server's current time, in milliseconds since 1970; undefined before its first response. */
   get time(): number | undefined {
     return this.#lastAnswer && this.#lastAnswer.time + performance.now() - this.#lastAnswer.at;
   }
 
-  /** Credentials that the server refuses are renewed once. */
+  /** If the server rejects the credentials, renews them and retries once. */
   async send(request: Omit<HttpRequest, "signal">, timeoutMs: number): Promise<Answer> {
     const answer = await this.#send(request, timeoutMs);
     return answer.status === 401 && this.login.renew() ? this.#send(request, timeoutMs) : answer;
@@ -52,7 +52,7 @@ export class ApiServer {
     return answer;
   }
 
-  /** A connection stays logged in with the certificate of its handshake. */
+  /** A connection stays authenticated with the certificate from its handshake, so new settings need new connections. */
   #connections(tls: TlsSettings): Connections {
     const settings = JSON.stringify(tls);
     if (this.#kept?.settings !== settings)

@@ -23,12 +23,12 @@ export interface Answer {
   text: string;
 }
 
-/** Load balancers drop idle connections without a word, the quickest after about a minute. */
+/** Load balancers silently drop idle connections, some after only about a minute. */
 const IDLE_MS = 25_000;
 
 /**
- * The kept connections of one client certificate: one with HTTP/2, or a pool with HTTP/1.1 behind a proxy and for servers
- * without HTTP/2. They do not keep the process alive while they are idle.
+ * The persistent connections for one client certificate: a single HTTP/2 connection, or an HTTP/1.1 pool when there is
+ * a proxy or the server lacks HTTP/2. Idle connections do not keep the process alive.
  */
 export class Connections {
   #session: Promise<ClientHttp2Session | undefined> | undefined;
@@ -52,7 +52,7 @@ export class Connections {
       if (!session) return await this.#sendOverPool(request);
       if (!session.closed && !session.destroyed) return await sendOver(session, request);
     } catch (error) {
-      // A connection that has lost one answer may have been dropped on the way. Other requests on it may still end.
+      // A connection that lost a response may have been dropped by the network. Other requests on it may still finish.
       if (!this.#pool) forget();
       session?.close();
       throw request.signal.aborted ? request.signal.reason : error;
@@ -90,13 +90,13 @@ export class Connections {
     socket.on("error", () => {});
     await once(socket, "secureConnect", { signal }).finally(() => socket.alpnProtocol === "h2" || socket.destroy());
     if (socket.destroyed) return undefined;
-    // With the default windows, a list of pods would take several round trips.
+    // With the default flow-control windows, a list of pods would take several round trips.
     const session = connectHttp2(server.origin, {
       createConnection: () => socket,
       settings: { initialWindowSize: 1 << 22 },
     });
     session.once("connect", () => session.destroyed || session.setLocalWindowSize(1 << 24));
-    // Its requests get the error.
+    // The session's requests receive the error.
     session.on("error", () => {});
     session.setTimeout(IDLE_MS, () => session.close());
     session.unref();
@@ -108,7 +108,7 @@ export class Connections {
     const agent = await this.#pool;
     const outgoing = (url.protocol === "https:" ? httpsRequest : httpRequest)(url, { ...options, ...this.tls, agent });
     outgoing.on("error", () => {
-      // The idle ones have taken the same way.
+      // The idle sockets use the same network path, so drop them too.
       for (const socket of Object.values(agent.freeSockets).flat()) socket?.destroy();
     });
     outgoing.end(body);
@@ -133,7 +133,7 @@ function sendOver(session: ClientHttp2Session, { url, method, headers, body, sig
     });
     stream.on("data", (chunk: Buffer) => chunks.push(chunk));
     stream.on("error", reject);
-    // The stream of a broken connection ends like any other, but for its code.
+    // A stream on a broken connection closes like any other, except for its `rstCode`.
     stream.on("close", () => {
       if (!head || stream.rstCode)
         return reject(Object.assign(new Error("the connection broke"), { code: "ECONNRESET" }));

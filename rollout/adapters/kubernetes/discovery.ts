@@ -22,7 +22,7 @@ const BUILT_IN: Record<string, string[]> = {
   "policy/v1": ["PodDisruptionBudget"],
 };
 
-/** The kinds that the API server serves. Found kinds are remembered; missing ones are looked up again at every call. */
+/** The kinds that the API server serves. Found kinds are cached; missing ones are looked up again on every call. */
 export class Discovery {
   readonly #api: ApiClient;
   readonly #known: Map<string, Resource>;

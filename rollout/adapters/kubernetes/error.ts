@@ -25,7 +25,7 @@ export interface KubeErrorDetails {
   object: string;
   /** HTTP status, if there was an answer. */
   status?: number;
-  /** The field `reason` of the API server's answer. */
+  /** The `reason` field of the API server's response. */
   statusReason?: string | undefined;
   /** HTTP method of the request. */
   method?: string;
@@ -33,7 +33,7 @@ export interface KubeErrorDetails {
   detail: string;
 }
 
-/** The fix for a missing right. The manifest grants every right that this package needs. */
+/** The fix for a missing permission. The manifest grants every permission that this package needs. */
 export const grant =
   "Grant this verb on this resource to the user of the kubeconfig context, as stacks/rbac.yaml of pulumi-etcd does, or use another context.";
 
@@ -83,7 +83,7 @@ export class KubeError extends Failure {
   }
 }
 
-/** Where the reason says more than the kind. */
+/** Codes for the reasons that are more specific than their failure kind. */
 const CODES: Partial<Record<KubeErrorReason, FailureCode>> = {
   Kubeconfig: "ETCD_KUBE_LOGIN_FAILED",
   Login: "ETCD_KUBE_LOGIN_FAILED",
@@ -105,8 +105,8 @@ const KINDS: Record<KubeErrorReason, FailureKind> = {
 };
 
 /**
- * A load balancer answers 502 or 503 while the API server restarts. 500 is the server's own storage for a GET, but a
- * webhook's verdict for a dry run.
+ * A load balancer returns 502 or 503 while the API server restarts. For a GET, 500 means that the server's own storage
+ * failed, but for a dry run it is a webhook's verdict.
  */
 function kindOf({ reason, method, status = 0 }: KubeErrorDetails): FailureKind {
   return [429, 502, 503].includes(status) || (status === 500 && method === "GET") ? "unreached" : KINDS[reason];

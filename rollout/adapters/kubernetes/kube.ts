@@ -37,21 +37,24 @@ interface Target {
   name?: string | undefined;
 }
 
-/** What holds for a whole command once it is found. What is missing is asked for again: the program may create it. */
+/**
+ * Facts that are cached for a whole command once found. Missing ones are checked again, because the program may create
+ * them.
+ */
 interface Lasting {
   kinds: Map<string, Resource>;
   granted: Set<string>;
   release?: number;
-  /** With the last selector of a workload, its pods can be asked for in the same round trip. */
+  /** Each workload's last selector, so that the workload and its pods can be read in the same round trip. */
   selectors: Map<string, string>;
 }
 
 /**
- * Kubernetes through its API server.
+ * Accesses Kubernetes through its API server.
  *
- * Every request has a time limit. It is repeated for a limited time if the server is busy or the connection breaks.
- * If the API server does not serve a kind, reading returns `undefined` or an empty list, and writing fails. All
- * failures are `KubeError`.
+ * Every request has a timeout, and is retried for a limited time if the server is busy or the connection breaks. If the
+ * API server does not serve a kind, reading returns `undefined` or an empty list, and writing fails. All failures are
+ * `KubeError`.
  */
 export class KubeAdapter implements KubePort, KubeStopping, KubeDeleting {
   readonly #api: ApiClient;
@@ -67,23 +70,23 @@ export class KubeAdapter implements KubePort, KubeStopping, KubeDeleting {
     this.#discovery = new Discovery(this.#api, this.#lasting.kinds);
   }
 
-  /** An adapter on the same connections that asks each question once. */
+  /** An adapter that shares the connections and caches reads. */
   remembering(memory: Memory): KubeAdapter {
     return new KubeAdapter(this.#server, { memory }, this.#lasting);
   }
 
-  /** The API server's present time, in milliseconds since 1970; undefined before its first answer. */
+  /** The API server's current time, in milliseconds since 1970; undefined before its first response. */
   get serverTime(): number | undefined {
     return this.#api.serverTime;
   }
 
   async ping(): Promise<number | undefined> {
-    // A server that has never answered is probably the wrong one.
+    // Do not retry a server that has never responded, because it is probably the wrong one.
     const once = this.serverTime === undefined;
     const request = { method: "GET", path: "/version", verb: "get", object: "version", once } as const;
     try {
       const version = await this.#api.request<{ minor?: string } | undefined>(request);
-      // Managed clusters write `33+`.
+      // Managed clusters report versions like `33+`.
       this.#lasting.release = Number.parseInt(version?.minor ?? "", 10) || 0;
       return this.#api.serverTime;
     } catch (error) {
@@ -141,7 +144,7 @@ export class KubeAdapter implements KubePort, KubeStopping, KubeDeleting {
         contentType: "application/apply-patch+yaml",
       });
     const applied = await write(object);
-    // Other field managers write single fields, or objects that are not ours.
+    // The other field managers write only individual fields, or objects that are not ours.
     const keptAccount = fieldManager === FIELD_MANAGER && dropsAccount(object, applied);
     return keptAccount ? write(withResets(object, applied)) : applied;
   }
@@ -190,7 +193,10 @@ export class KubeAdapter implements KubePort, KubeStopping, KubeDeleting {
     return items.map((item) => listed({ ...item, apiVersion, kind }));
   }
 
-  /** Deletes the object and its dependents in the background. One that does not exist, or not with this uid, counts as deleted. */
+  /**
+   * Deletes the object, and its dependents in the background. An object that is missing or has a different uid counts
+   * as deleted.
+   */
   async delete(
     apiVersion: string,
     kind: string,
@@ -298,7 +304,10 @@ export class KubeAdapter implements KubePort, KubeStopping, KubeDeleting {
     return livePod(pod, isHeldUp(pod) ? await newestWarning(this.#api, namespace, pod) : undefined);
   }
 
-  /** Ends the pod with this uid. Returns false if the pod is gone, or replaced by another one of its name. */
+  /**
+   * Evicts or deletes the pod with this uid. Returns false if the pod is gone, or was replaced by one with the same
+   * name.
+   */
   async #endPod(
     namespace: string,
     pod: string,
@@ -356,7 +365,10 @@ function eviction(namespace: string, name: string, uid?: string): Omit<ApiReques
   return { method: "POST", verb: "evict", body, retryOn: [502, 503, 504] };
 }
 
-/** Status 429 means that a budget is used up. Two budgets give 500 without the reason that other internal errors have. */
+/**
+ * Status 429 means that a disruption budget is exhausted. Two budgets on one pod give a 500 that, unlike other internal
+ * errors, has no reason.
+ */
 function isOfBudget(error: unknown): boolean {
   return error instanceof KubeError && (error.status === 429 || (error.status === 500 && !error.statusReason));
 }
@@ -369,7 +381,10 @@ function label(kind: string, namespace: string | undefined, name?: string): stri
   return [kind, [namespace, name].filter((part) => part !== undefined).join("/")].filter(Boolean).join(" ");
 }
 
-/** Issuers pass on their CA as somebody has saved it. What cannot be read is left to the engine, which says why. */
+/**
+ * Issuers pass on their CA in whatever form it was saved. Unparsable content is passed to the engine, which reports the
+ * problem.
+ */
 function caIn(base64: string | undefined): string | undefined {
   if (!base64) return undefined;
   const pem = casOf(base64);

@@ -28,7 +28,7 @@ export interface KubeUser {
   "client-key-data"?: string;
   token?: string;
   tokenFile?: string;
-  /** Not known to kubectl, but to earlier releases. */
+  /** kubectl does not support this field, but older releases of this package did. */
   "token-file"?: string;
   username?: string;
   password?: string;
@@ -87,7 +87,7 @@ export function parseKubeconfig(origin: string, read: () => string): KubeconfigF
 const TEXTS =
   /^(server|proxy-url|tls-server-name|tokenFile|command|(certificate-authority|client-certificate|client-key)(-data)?)$/;
 
-/** The paths of fields with another type, as a program may put them into a kubeconfig that is an object. */
+/** The paths of string fields that have another type, which can happen if a program passes the kubeconfig as an object. */
 function wrongTexts({ clusters, users }: KubeconfigFile): string[] {
   const within = (path: string, entry: object | undefined): string[] =>
     Object.entries(entry ?? {})
@@ -102,7 +102,7 @@ function wrongTexts({ clusters, users }: KubeconfigFile): string[] {
   ];
 }
 
-/** Relative paths start at the file. A command without a separator is looked up on PATH. */
+/** Relative paths are resolved against the file's directory. A command without a path separator is looked up on PATH. */
 function withPathsIn(folder: string, file: KubeconfigFile): KubeconfigFile {
   for (const { cluster } of file.clusters ?? [])
     if (cluster?.["certificate-authority"])

@@ -38,13 +38,13 @@ export function loadKubeConfig(access: ClusterAccess, env: NodeJS.ProcessEnv = p
   return new ApiServer(withRoute(cluster, env), user);
 }
 
-/** The entry of the chosen cluster. It throws as `loadKubeConfig` does. */
+/** The kubeconfig entry of the selected cluster. Throws like `loadKubeConfig`. */
 export function activeCluster(access: ClusterAccess): KubeCluster {
   return select(access, process.env).cluster;
 }
 
 function select(access: ClusterAccess, env: NodeJS.ProcessEnv): { cluster: KubeCluster; user: KubeUser } {
-  // As for kubectl, the first file with a name, or with a current context, wins.
+  // As in kubectl, the first file that defines a name, or a current context, wins.
   const files = readAll(access, env);
   const current = access.context || files.map((file) => file["current-context"]).find(Boolean);
   const { context } = named(
@@ -77,7 +77,7 @@ function named<T extends { name: string }>(kind: string, wanted: string | undefi
 
 function readAll(access: ClusterAccess, env: NodeJS.ProcessEnv): KubeconfigFile[] {
   const given = access.kubeconfig?.trim();
-  // As for Pulumi's provider, a file comes first: its name may contain the delimiter, as the ARN of an EKS cluster does.
+  // Like Pulumi's provider, try a single file first: its name may contain the delimiter, as an EKS cluster's ARN does.
   if (given && existsSync(expandHome(given, env))) return [readKubeconfig(expandHome(given, env))];
   if (given && isBase64(given)) throw invalid("the kubeconfig is encoded in base64, but must be YAML, JSON or a path");
   if (given && isContent(given)) return [parseKubeconfig("the kubeconfig given as text", () => given)];
@@ -120,12 +120,12 @@ function withRoute(cluster: KubeCluster, env: NodeJS.ProcessEnv): KubeCluster {
   return { ...cluster, server, "proxy-url": cluster["proxy-url"] || proxyFor(server, env) };
 }
 
-/** Some clouds hand a kubeconfig out like this. */
+/** Some cloud providers return the kubeconfig in base64. */
 function isBase64(text: string): boolean {
   return /^[\w+/=\s-]+$/.test(text) && Buffer.from(text, "base64").includes("clusters");
 }
 
-/** An error quotes a path, so nothing that may have credentials counts as one. */
+/** Errors quote paths, so anything that may contain credentials must not be treated as a path. */
 function isContent(text: string): boolean {
   return /\n|^[{["]|^apiVersion:|: |":|[^/\\]{256}/.test(text);
 }

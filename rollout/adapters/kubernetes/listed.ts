@@ -4,7 +4,7 @@ import { programExit } from "../exit-reason";
 import { containers, type PodObject } from "./pod";
 import { rejectionIn } from "./rejection";
 
-/** Adds what only the logs of a Pod or the message of an Event tell. */
+/** Adds the information that is only available from a Pod's logs or an Event's message. */
 export function listed(object: KubeObject): Listed {
   if (object.type === "Warning" && typeof object.message === "string")
     return { ...object, rejection: rejectionIn(object.message) };
@@ -16,7 +16,7 @@ export function listed(object: KubeObject): Listed {
   return exits.length > 0 ? { ...object, exits: Object.fromEntries(exits) } : object;
 }
 
-/** etcd's programs print stacks and further log lines after the reason. */
+/** etcd's tools print stack traces and further log lines after the reason. */
 function reasonIn(log: string): string {
   const lines = log.trim().split("\n");
   const logged = /"error": ?"((?:[^"\\]|\\.)*)"/.exec(lines.findLast((line) => /fatal|panic/.test(line)) ?? "")?.[1];

@@ -23,7 +23,7 @@ export interface Credentials extends TlsSettings {
   headers: Headers;
 }
 
-/** The credentials of a kubeconfig's user. Files are read for each request, because others renew them. */
+/** The credentials of a kubeconfig's user. Files are read for each request, because other programs renew them. */
 export class Login {
   /** Shows what a credential plugin asks the user to do. */
   prompt: (line: string) => void = () => {};
@@ -35,7 +35,7 @@ export class Login {
     private readonly user: KubeUser,
   ) {}
 
-  /** Requests at the same time share one run of a plugin, which may open a browser. */
+  /** Concurrent requests share one run of the plugin, which may open a browser. */
   credentials(): Promise<Credentials> {
     this.#asking ??= this.#ask().finally(() => {
       this.#asking = undefined;
@@ -43,7 +43,7 @@ export class Login {
     return this.#asking;
   }
 
-  /** After a 401. Returns whether the next credentials may be others. */
+  /** Called after a 401. Returns whether the next credentials may be different. */
   renew(): boolean {
     if (!this.#asking) this.#plugin = undefined;
     return Boolean(this.user.exec ?? this.user["auth-provider"] ?? this.user.tokenFile);
@@ -53,7 +53,8 @@ export class Login {
     const { cluster, user } = this;
     const authorization = authorizationOf(user);
     const credentials: Credentials = {
-      // As for kubectl, any certificate of the kubeconfig is an anchor, and without one those of the system are.
+      // As in kubectl, every CA certificate in the kubeconfig is a trust anchor. If there is none, the system CAs are
+      // used.
       ca: caOf(cluster) ?? systemCas(),
       allowPartialTrustChain: true,
       cert: pem("client-certificate", user["client-certificate-data"], user["client-certificate"]),
@@ -68,7 +69,7 @@ export class Login {
     const asked: User = { name: "user", exec, authProvider: user["auth-provider"] };
     this.#plugin ??= pluginFor(asked, (line) => this.prompt(`${exec?.command ?? "login"}: ${line}`));
     await (await this.#plugin)?.applyAuthentication(asked, credentials).catch((error: Error) => {
-      // The error of JSON quotes the output, which may have a token.
+      // A JSON parse error quotes the output, which may contain a token.
       const said =
         error instanceof SyntaxError ? "its output is not JSON" : error.message.trim() || "it gave no reason";
       const detail = `the credential plugin ${exec?.command ?? "of the kubeconfig"} has failed, or has not ended within ${LOGIN_MINUTES} minutes: ${said}`;
@@ -84,7 +85,7 @@ export class Login {
   }
 }
 
-/** Each by its own module: the client library as a whole takes longer to load than all the rest. */
+/** Imports each plugin from its own module, because the whole client library takes longer to load than everything else. */
 async function pluginFor(user: User, prompt: (line: string) => void): Promise<Authenticator | undefined> {
   const loaders: (() => Promise<Authenticator>)[] = [
     () => promptingPlugin(prompt),
@@ -109,7 +110,7 @@ function pem(field: string, data: string | undefined, path: string | undefined):
   }
 }
 
-/** PEM, also in base64, a JWT, or anything as long as a key. */
+/** Matches PEM, base64-encoded PEM, a JWT, or anything as long as a key. */
 const CONTENT = /\n|-----BEGIN|LS0tLS1CRUdJT|eyJ[\w-]+\.eyJ|[^/\\]{256}/;
 
 /** The error quotes the path, unless somebody has put the credential itself in its place. */
@@ -136,7 +137,7 @@ function authorizationOf(user: KubeUser): string | undefined {
   return username ? `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}` : undefined;
 }
 
-/** As in client-go, the file counts before `token`, as long as it can be read. */
+/** As in client-go, the token file takes precedence over `token` as long as it is readable. */
 function tokenOf({ token, tokenFile, "token-file": former }: KubeUser): string | undefined {
   const path = tokenFile || former;
   if (!path) return token;

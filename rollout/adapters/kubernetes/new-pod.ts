@@ -2,10 +2,11 @@ import type { KubeObject } from "../../../manifests";
 import { isFailure } from "../../ports";
 
 /**
- * What admission makes of a pod whose name may still be that of its predecessor. `create` is a dry run.
+ * How admission treats a pod whose name may still be taken by its predecessor. `create` is a dry run.
  *
- * The API server admits a pod before it finds the name taken, so a conflict is a yes, but one without the pod. A twin under
- * a free name shows what admission adds. If only the twin is refused, this throws the conflict.
+ * The API server admits a pod before it notices that the name is taken, so a conflict means that the pod was admitted,
+ * but does not return it. A copy with an unused name shows what admission adds. If only the copy is rejected, this
+ * throws the conflict.
  */
 export async function admitAnew(
   pod: KubeObject,

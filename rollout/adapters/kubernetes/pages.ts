@@ -2,9 +2,9 @@ import type { KubeObject } from "../../../manifests";
 import type { ApiClient, ApiRequest } from "./api-client";
 import { KubeError } from "./error";
 
-/** That of kubectl. Each page has a time limit of its own. */
+/** The same page size as kubectl's. Each page has its own timeout. */
 const PAGE_SIZE = 500;
-/** A search mostly ends among the first objects. */
+/** A search usually finds a match among the first objects. */
 const FIRST_SEARCH_SIZE = 50;
 
 interface Page {
@@ -12,7 +12,7 @@ interface Page {
   items?: KubeObject[] | null;
 }
 
-/** Reads a list to its end, or to the first page with an object that `isEnough`. */
+/** Reads a whole list, or stops at the first page with an object that satisfies `isEnough`. */
 export function readPages(
   api: ApiClient,
   request: ApiRequest,
@@ -35,7 +35,7 @@ export function readPages(
   });
 }
 
-/** Drops most of the bytes of nodes and pods, of which a cluster may have many thousands. Nothing reads these fields. */
+/** Drops the bulkiest fields of nodes and pods, of which a cluster may have many thousands. Nothing reads these fields. */
 export function withoutBulk(page: unknown): unknown {
   for (const { metadata, status } of (page as Page).items ?? []) {
     delete (metadata as { managedFields?: unknown }).managedFields;

@@ -15,8 +15,8 @@ interface Event {
 const graceMs = 5_000;
 
 /**
- * The newest warning about a pod, such as `FailedMount: secret "etcd-server-cert" not found`. Only events say why a
- * container is not created, and why a probe failed. Undefined if there is no warning, or no right to read events.
+ * The newest warning about a pod, such as `FailedMount: secret "etcd-server-cert" not found`. Only Events say why a
+ * container is not created, or why a probe failed. Undefined if there is no warning, or no permission to read Events.
  */
 export async function newestWarning(api: ApiClient, namespace: string, pod: PodObject): Promise<string | undefined> {
   const { name, uid, creationTimestamp } = pod.metadata;

@@ -5,7 +5,7 @@ import { type ContainerStatus, condition, containers, type PodObject, type Termi
 const NO_IMAGE = /^(ErrImage|ImagePull|InvalidImageName|ImageInspectError|RegistryUnavailable|SignatureValidation)/;
 const NO_CONTAINER = /^(CreateContainer|RunContainerError)/;
 
-/** What keeps a pod from serving, if its status or its newest `warning` proves that it is not merely slow. */
+/** Why a pod is not serving, if its status or its newest `warning` proves that it is not just slow. */
 export function podFailure(pod: PodObject, warning = ""): StartFailure | undefined {
   if (pod.metadata.deletionTimestamp !== undefined || condition(pod, "Ready")?.status === "True") return undefined;
   const scheduled = condition(pod, "PodScheduled");
@@ -19,7 +19,7 @@ export function podFailure(pod: PodObject, warning = ""): StartFailure | undefin
   const all = containers(pod).toSorted((a, b) => Number(b.name === "etcd") - Number(a.name === "etcd"));
   const found = all.map((container) => containerFailure(pod, container)).find(Boolean);
   if (found) return { ...found, ...(all.some(({ name, ready }) => name === "etcd" && ready) && { isSidecar: true }) };
-  // An Event stays when its cause has ended.
+  // An Event remains after its cause is resolved.
   if (all.some(({ state }) => state && !state.waiting)) return undefined;
   if (/^Failed(Mount|AttachVolume)/.test(warning)) return { kind: "volume", cause: warning };
   return warning.startsWith("FailedCreatePodSandBox") ? { kind: "node", cause: warning } : undefined;
@@ -31,7 +31,7 @@ function containerFailure(pod: PodObject, status: ContainerStatus): StartFailure
   const { initContainers = [], containers: main = [] } = pod.spec ?? {};
   const { image = `of ${name}`, resources } = [...initContainers, ...main].find((each) => each.name === name) ?? {};
   if (NO_IMAGE.test(reason)) {
-    // Each layer of the runtime repeats the image's name. The last one has the registry's answer.
+    // Each layer of the runtime repeats the image name. The last part of the message is the registry's response.
     const answer = message.split(/"?: /).at(-1);
     return { kind: "image", cause: `the image ${image} cannot be pulled (${reason}${answer ? `: ${answer}` : ""})` };
   }

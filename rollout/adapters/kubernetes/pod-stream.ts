@@ -7,10 +7,13 @@ import type { ApiServer } from "./api-server";
 import { grant } from "./error";
 import { describeNetworkError } from "./network-error";
 
-/** Each message begins with its channel: data, or else errors. The first message of each has only the port's number. */
+/**
+ * Each message starts with its channel number: data or error. The first message on each channel contains only the port
+ * number.
+ */
 const DATA = 0;
 
-/** The close code of a WebSocket whose connection has ended without a farewell. */
+/** The close code of a WebSocket whose connection ended without a close frame. */
 const ABNORMAL = 1006;
 
 /**
@@ -51,7 +54,7 @@ export class PodStream extends Duplex {
 
   override _read(): void {}
 
-  /** If this fails, the end of the WebSocket says why. */
+  /** If the write fails, the WebSocket's close event reports why. */
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
     this.#socket!.send(Buffer.concat([Buffer.of(DATA), chunk]), () => done());
   }
@@ -68,7 +71,8 @@ export class PodStream extends Duplex {
 
   async #open(server: ApiServer, url: string, timeoutMs: number): Promise<void> {
     let isAsked = false;
-    // The request leaves when the connection stands. From then on, silence may be that of the pod's node.
+    // The request is sent once the connection is established. From then on, a timeout may be the fault of the pod's
+    // node.
     const finishRequest = (request: ClientRequest): void => {
       request.end(() => {
         isAsked = true;
@@ -114,7 +118,7 @@ export class PodStream extends Duplex {
   }
 }
 
-/** Why a port-forward was answered, but not opened. */
+/** Why a port-forward request got a response, but was not opened. */
 interface StreamRefusal {
   why: string;
   Kind: typeof TransportError;
@@ -122,12 +126,13 @@ interface StreamRefusal {
 
 const NO_WEBSOCKET = /^Upgrade request required/;
 
-/** The check of the rights reports this one. It cannot foresee the 403 of an admission policy or an access proxy. */
+/** The permissions check reports this error. It cannot predict a 403 from an admission policy or an access proxy. */
 const NO_RIGHT = /cannot \w+ resource "pods\/portforward"/;
 
 /**
- * The API server refuses with a Status object, such as 500 or 503 for a node that it cannot reach. It passes on the kubelet's
- * 404 and 500, which are plain text. Any other answer is that of a proxy or load balancer, or of a server that shuts down.
+ * The API server rejects a request with a Status object, such as 500 or 503 for a node that it cannot reach. It passes
+ * on the kubelet's 404 and 500, which are plain text. Any other response comes from a proxy, a load balancer, or a
+ * server that is shutting down.
  */
 async function readRefusal(response: IncomingMessage): Promise<StreamRefusal> {
   const { statusCode: status = 0, headers } = response;

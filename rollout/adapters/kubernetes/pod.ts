@@ -5,7 +5,7 @@ import { type ContainerStatus, condition, containers, type PodObject } from "./p
 
 export { containers, type PodObject };
 
-/** Waiting reasons that every new pod has for a moment. They are no problem by themselves. */
+/** Waiting reasons that every new pod has briefly. They are not a problem by themselves. */
 const passing = new Set(["ContainerCreating", "PodInitializing"]);
 
 /** `warning`: the pod's newest warning Event. */
@@ -29,7 +29,7 @@ export function livePod(pod: PodObject, warning?: string): LivePod {
     trouble,
     ...process,
     ...(failure && { failure }),
-    // An Event stays when its cause has ended.
+    // An Event remains after its cause is resolved.
     ...(!process.running && missingIn(trouble)),
     ...(pod.spec?.nodeName && { node: pod.spec.nodeName }),
     ...(isStarting(pod) && { starting: true }),
@@ -43,7 +43,7 @@ function processOf({ metadata, status }: PodObject): Pick<LivePod, "running" | "
   return ended && metadata.deletionTimestamp === undefined ? { exit: exitCause(ended.message) } : {};
 }
 
-/** Reads the kubelet's words, for volumes and for variables of containers. */
+/** Parses the kubelet's messages about objects that are missing for volumes and environment variables. */
 export function missingIn(trouble = ""): Pick<LivePod, "missing"> {
   const missing: LivePod["missing"] = [...trouble.matchAll(/(secret|configmap) "(\S+)" not found/g)].map(
     ([, kind, name]) => ({ kind: kind === "secret" ? "Secret" : "ConfigMap", name: name! }),
@@ -86,7 +86,7 @@ function waitingTrouble({ name, state, lastState }: ContainerStatus): string | u
   return `${words(waiting.reason, waiting.message ?? `container ${name}`)}${lastExit({ lastState })}`;
 }
 
-/** How the container ended the last time: between two starts of a crashing container, nothing else gives the reason. */
+/** How the container last exited. Between two starts of a crashing container, nothing else gives the reason. */
 function lastExit({ lastState }: Pick<ContainerStatus, "lastState">): string {
   const last = lastState?.terminated;
   return last ? `; it last ended with exit code ${last.exitCode}${exitLine(last.message)}` : "";

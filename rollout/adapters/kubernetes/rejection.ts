@@ -1,6 +1,6 @@
 import type { ApiRejection } from "../../ports";
 
-/** The API server gives all of these the reason Forbidden: only its words tell them apart. */
+/** The API server reports all of these as Forbidden, so only the message distinguishes them. */
 const RULES: [RegExp, ApiRejection["rule"]][] = [
   [/does not support dry run/, "no-dry-run"],
   [/error looking up service account|no PriorityClass with name|RuntimeClass "[^"]*" not found/, "missing-object"],

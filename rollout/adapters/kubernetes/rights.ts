@@ -9,11 +9,11 @@ interface ResourceRule {
 }
 
 /**
- * The rights that the user of the kubeconfig context lacks.
+ * The permissions that the user of the kubeconfig context lacks.
  *
  * One review per namespace returns the user's rules there. The answer may be incomplete, because authorizers other than
- * RBAC need not list their rules, so every right that no rule covers is reviewed by itself. Every user may create both
- * kinds of review (`system:basic-user`).
+ * RBAC need not list their rules, so every permission that no rule covers is reviewed separately. Every user may create
+ * both kinds of review (`system:basic-user`).
  *
  * @throws KubeError
  */

@@ -3,8 +3,8 @@ import { isIPv6 } from "node:net";
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
 
 /**
- * Node's check of a server's name, after it has verified the chain. Some releases, such as 22.23.0 and 24.17.0, match no IPv6
- * address, so OpenSSL compares those.
+ * Node's check of the server name, which runs after it has verified the chain. Some Node releases, such as 22.23.0 and
+ * 24.17.0, never match an IPv6 address, so OpenSSL compares those addresses.
  */
 export function checkIdentity(host: string, certificate: PeerCertificate): Error | undefined {
   if (isIPv6(host) && new X509Certificate(certificate.raw).checkIP(host) !== undefined) return undefined;

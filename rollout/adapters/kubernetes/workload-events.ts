@@ -6,7 +6,7 @@ import type { KubeAdapter } from "./kube";
 
 const COMPONENT = "pulumi-etcd";
 
-/** An update that has failed waits for its last Event at most this long. */
+/** How long a failed update waits for its last Event to be written. */
 const TIME_LIMIT_MS = 3_000;
 
 /** The API server accepts longer messages, but `kubectl describe` prints each on one line. */
@@ -28,12 +28,12 @@ export class WorkloadEvents implements EventPort {
 
   async write(place: WorkloadPlace, event: WorkloadEvent): Promise<void> {
     const at = this.clock.now();
-    // Names in the order of the Events, because `lastTimestamp` has only whole seconds.
+    // Make the names sort in Event order, because `lastTimestamp` has only whole seconds.
     this.last = Math.max(Math.round(at * 1000), this.last + 1);
     const name = `${place.name}.${this.last.toString(16)}`;
     const late = () => new Error("the Event was not written in time");
     await within(this.timeLimitMs, this.create(place, event, name, at), late).catch(() => {
-      // Events are optional: the user may not have the right to create them, and the update has its own log.
+      // Events are optional: the user may lack permission to create them, and the update has its own log.
     });
   }
 

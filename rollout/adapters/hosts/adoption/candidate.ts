@@ -3,16 +3,16 @@ import { finalStage, hostFlags } from "../../../../manifests";
 import type { ArgumentEdit, TakeoverProblem } from "../../../ports";
 import type { RunningEtcd } from "./running";
 
-/** A member that is to be taken over, and the spec for it. */
+/** A member to be adopted, and its spec. */
 export interface Candidate {
   spec: EtcdSpec;
   ordinal: number;
   etcd: RunningEtcd;
-  /** Whether its host has no program at the spec's path. */
+  /** Whether the member's host has no binary at the spec's path. */
   lacksBinary?: boolean | undefined;
-  /** Whether it has other CAs for peers than for clients. */
+  /** Whether the member trusts different CAs for peers and for clients. */
   hasTwoCas?: boolean | undefined;
-  /** Whether its client port admits neither of its own certificates, which updates would show. */
+  /** Whether the member's client port accepts neither of its own certificates, which are what an update would present. */
   refusesUpdates?: boolean | undefined;
 }
 

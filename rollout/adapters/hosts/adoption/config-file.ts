@@ -10,7 +10,7 @@ const SECTIONS: Record<string, string> = {
   "socket-options": "socket-",
 };
 
-/** Keys whose flag has another name, with the prefix of their section. */
+/** Keys, prefixed by their section, whose flag has a different name. */
 const RENAMED: Record<string, string> = {
   "allowed-hostname": "client-cert-allowed-hostname",
   "peer-allowed-cn": "peer-cert-allowed-cn",
@@ -18,14 +18,17 @@ const RENAMED: Record<string, string> = {
   "experimental-snapshot-catch-up-entries": "experimental-snapshot-catchup-entries",
 };
 
-/** etcd ignores these flags' names at the top of the file. */
+/** etcd ignores these flag names at the top level of the file. */
 const ONLY_IN_SECTIONS = /(cert|key|ca|crl)-file$|client-cert-auth$|auto-tls$|cert-allowed-|^socket-/;
 
-/** The file has these in nanoseconds. */
+/** The file specifies these durations in nanoseconds. */
 const DURATION =
   /^grpc-keepalive-|(batch|sleep|notify)-interval$|(corrupt|hash|downgrade)-check-time$|warning-.*-duration$/;
 
-/** The member with the flags that its config file stands for. With such a file, etcd ignores all flags and variables. */
+/**
+ * The member, with its config file translated to flags. If there is a config file, etcd ignores all flags and
+ * environment variables.
+ */
 export function withConfigFile(etcd: RunningEtcd, text: string): RunningEtcd {
   const flags = entriesOf(readYaml(text)).flatMap(([key, value]): [string, unknown][] => {
     const prefix = SECTIONS[key];
@@ -40,7 +43,7 @@ export function withConfigFile(etcd: RunningEtcd, text: string): RunningEtcd {
   return { ...etcd, flags: { ...normalized(Object.fromEntries(known), etcd.folder), "config-file": file } };
 }
 
-/** A file that was deleted or damaged since etcd's start has no settings. */
+/** A file that was deleted or damaged after etcd started yields no settings. */
 function readYaml(text: string): unknown {
   try {
     return parse(text, { version: "1.1", intAsBigInt: true, uniqueKeys: false, logLevel: "error" });

@@ -1,6 +1,6 @@
 import { goBoolean, goDuration, type Minor } from "../../../../config";
 
-/** From embed/config.go of etcd 3.5.37, 3.6.18 and 3.7.5: the values that installers write out although they change nothing. */
+/** From embed/config.go of etcd 3.5.37, 3.6.18 and 3.7.5: default values that installers set explicitly. */
 const DEFAULTS: Record<string, string[]> = {
   "auth-token": ["simple"],
   "auth-token-ttl": ["300"],

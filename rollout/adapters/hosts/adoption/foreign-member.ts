@@ -44,10 +44,10 @@ const TIMEOUT_MS = 5000;
 
 const SHOWN = ["server", "peer"] as const;
 
-/** Each has a folder of this name. */
+/** Each alias has a directory of the same name. */
 const ALIASES = [...SHOWN, "client"] as const;
 
-/** Undefined if the service runs no etcd, or one that this program has started. */
+/** Undefined if the service is not running etcd, or is running one that this program started. */
 export async function findForeignMember(
   ssh: Ssh,
   service: string,
@@ -60,7 +60,7 @@ export async function findForeignMember(
   return new ForeignMember(ssh, withConfigFile(etcd, text), address);
 }
 
-/** A member that somebody else has set up, until its takeover. Its certificates are where its flags say. */
+/** A member that somebody else set up, before it is adopted. Its flags give the location of its certificates. */
 export class ForeignMember {
   #files: Promise<Record<string, string>> | undefined;
 
@@ -88,7 +88,7 @@ export class ForeignMember {
     };
   }
 
-  /** Says which certificate that the member shows has expired, or which of their CAs. */
+  /** Describes which of the member's certificates, or of their CAs, has expired. */
   async #expiry(): Promise<string | undefined> {
     const { now } = this.etcd;
     const [cas, ...leaves] = await Promise.all([this.cas(), this.leaf("server"), this.leaf("peer")]);
@@ -109,7 +109,10 @@ export class ForeignMember {
     return isOther && stageOfRunning(this.etcd, this.address).peer === "tls";
   }
 
-  /** A command that prints the paths of its certificates, and of those beside them. Undefined without TLS. */
+  /**
+   * A command that prints the paths of the member's certificates and of others in the same directories. Undefined
+   * without TLS.
+   */
   certificateListing(): string | undefined {
     const own = SHOWN.flatMap((alias) => leafOfRunning(this.etcd, alias)?.certificate ?? []);
     return this.#hasTls() ? listingOf(own) : undefined;
@@ -146,7 +149,7 @@ export class ForeignMember {
     return pem.includes("BEGIN CERTIFICATE") ? pem : "";
   }
 
-  /** The certificate that will be in a folder, from the files that the member reads now. */
+  /** The certificate that will go into a directory, taken from the files that the member currently reads. */
   async leaf(folder: string): Promise<SecretMaterial | undefined> {
     const alias = ALIASES.find((each) => each === folder);
     const paths = alias && this.#hasTls() ? await this.#pathsOf(alias) : undefined;
@@ -161,7 +164,10 @@ export class ForeignMember {
       : leafOfRunning(this.etcd, alias);
   }
 
-  /** One of its own certificates that its client port admits. A server's may not be valid for clients, and a peer's may have another CA. */
+  /**
+   * One of the member's own certificates that its client port accepts. The server certificate may not be valid for
+   * client auth, and the peer certificate may have a different CA.
+   */
   async #admittedLeaf(): Promise<LeafPaths | undefined> {
     const files = await this.#read();
     const cas = files[this.etcd.flags["trusted-ca-file"] ?? ""] ?? "";
@@ -171,33 +177,33 @@ export class ForeignMember {
       .find((paths) => paths && !chainFault(files[paths.certificate] ?? "", cas, terms));
   }
 
-  /** Whether its client port demands a certificate, and admits none of those that the host has for the member. */
+  /** Whether the client port requires a certificate, but accepts none of the member's own. */
   async refusesUpdates(): Promise<boolean> {
     const asks = clientAuthOf(this.etcd) !== "none" && stageOfRunning(this.etcd, this.address).client === "tls";
     return asks && !(await this.#expiry()) && !(await this.#admittedLeaf());
   }
 
-  /** Writes what the new service file needs of the former installation, whose files stay as they are. */
+  /** Writes what the new unit file needs from the existing installation, whose own files are left unchanged. */
   async prepareTakeover(hosts: HostsSpec): Promise<void> {
     const { adopted, formerFiles } = layoutOf(hosts);
     const [content, listing] = [adoptedDropIn(this.etcd), this.certificateListing()];
     const lines = [
       ...(content === undefined ? [] : putFile({ path: adopted, mode: "0644", owner: "root:root", content })),
       ...(listing === undefined ? [] : [`${listing} | put ${quote(formerFiles)} 0644 root:root`]),
-      // The update writes new certificates in the place of expired ones.
+      // Do not copy expired certificates, because the update writes new ones instead.
       ...(listing === undefined || (await this.#expiry()) ? [] : await this.#copyLeaves(hosts)),
     ];
     if (lines.length > 0) await this.ssh.run(shellScript([...PUT, ...lines]));
   }
 
-  /** The member goes on with its certificates, until they are replaced in their new place. */
+  /** The member keeps using its certificates until they are replaced in their new location. */
   async #copyLeaves(hosts: HostsSpec): Promise<string[]> {
     const sources = await Promise.all(ALIASES.map((alias) => this.#pathsOf(alias)));
     return ALIASES.flatMap((alias, index) => {
       const leaf = sources[index];
       if (!leaf) return [];
       const copies = leafFiles(hosts, alias, leaf).map(({ path, mode, owner, content: source }) => {
-        // A file with both must not make its key readable for everybody.
+        // If one file holds both the certificate and the key, do not make the key world-readable.
         const read = path.endsWith(".crt") ? `sed '/BEGIN.*PRIVATE KEY/,/END.*PRIVATE KEY/d'` : "cat";
         return `pem=$(${read} <${quote(source)}); printf '%s\\n' "$pem" | put ${quote(path)} ${mode} ${quote(owner)}`;
       });
@@ -205,7 +211,10 @@ export class ForeignMember {
     });
   }
 
-  /** Opens a connection to a port. The port for HTTP answers what the metrics port of this program's members does. */
+  /**
+   * Opens a connection to a port. The member's HTTP port stands in for the metrics port that this program's members
+   * have.
+   */
   async open(port: number): Promise<Duplex> {
     const { address } = clientPlace(this.etcd, this.address);
     if (port !== METRICS_PORT) return this.ssh.forward(port === CLIENT_PORT ? address : this.address, port);
@@ -225,7 +234,10 @@ export class ForeignMember {
     return answer?.status === 200;
   }
 
-  /** The files that its flags name, by path. They are read once: every call looks the member up again. */
+  /**
+   * The files that the member's flags name, by path. Reading them once is safe, because every call looks the member up
+   * again.
+   */
   #read(): Promise<Record<string, string>> {
     this.#files ??= this.#readFiles();
     return this.#files;

@@ -2,7 +2,7 @@ import { quote, shellScript } from "../../../../manifests";
 import type { FormerCertificate } from "../../../ports";
 import { SECTION, sectionsOf } from "../scripts";
 
-/** Lists the certificates beside these files. A folder of the system's CAs is left out. */
+/** Lists the certificates in the same directories as these files, except for system CA directories. */
 export function listingOf(paths: string[]): string {
   const folders = [...new Set(paths.map((path) => path.replace(/\/[^/]*$/, "")))].filter(
     (folder) => !/^(|\/etc|\/etc\/(ssl|pki\/tls)\/certs)$/.test(folder),
@@ -11,7 +11,7 @@ export function listingOf(paths: string[]): string {
   return `{ grep -ls "BEGIN CERTIFICATE" ${files.join(" ")} </dev/null || true; } | sort -u`;
 }
 
-/** Prints the certificates whose paths a command lists, but no key that is in the same file. */
+/** Prints the certificates whose paths a command lists, without any key that is in the same file. */
 export function formerCertificatesScript(listing: string): string {
   return shellScript([
     `${listing} | while read -r path; do`,

@@ -4,17 +4,20 @@ import { type Candidate, mismatch, nameOf, nextFlags } from "./candidate";
 import { isDefault } from "./etcd-defaults";
 import { keptDropIns } from "./unit-settings";
 
-/** Flags that only a member without data reads, and those of the v2 proxy, which a member is not. */
+/** Flags that only a member without data reads, and v2 proxy flags, which do not apply to a member. */
 const UNUSED = /^(initial-cluster|discovery|proxy|self-signed-cert-validity)/;
 
-/** Flags that this program sets by itself, or that have no effect without others. */
+/** Flags that this program sets itself, or that have no effect on their own. */
 const OWN =
   /^(name|(data|wal)-dir|config-file|(listen|(initial-)?advertise)-.*|(.*-)?(cert|key|trusted-ca)-file|(peer-)?(client-cert-auth|auto-tls))$/;
 
-/** Flags that the next start must not have. */
+/** Flags that must not be set at the next start. */
 const DROPPED = /^force-new-cluster$/;
 
-/** The flags that somebody has chosen. etcd ignores variables and keys of a config file that its release does not know. */
+/**
+ * The flags that somebody set deliberately. etcd ignores environment variables and config file keys that its release
+ * does not know.
+ */
 function chosenBy({ etcd, spec }: Candidate): [flag: string, value: string][] {
   const minor = minorOf(etcd.version ?? spec.version);
   return Object.entries(etcd.flags).filter(
@@ -22,7 +25,7 @@ function chosenBy({ etcd, spec }: Candidate): [flag: string, value: string][] {
   );
 }
 
-/** Settings of etcd do not change by accident: a smaller quota, for example, can end all writes. */
+/** etcd's settings must not change by accident. A smaller quota, for example, can stop all writes. */
 export function lostFlags(member: Candidate): TakeoverProblem[] {
   const chosen = chosenBy(member).filter(([flag]) => !DROPPED.test(flag));
   const next = nextFlags(member);
@@ -47,7 +50,7 @@ function lostFlag(member: Candidate, flag: string, value: string): TakeoverProbl
   return [mismatch(`tls.${key}`, undefined, rule, `Set it to ${value}`, [["tls", key], wanted])];
 }
 
-/** `defaults: 2` sets a retention that nobody has asked for in place of the present one. */
+/** `defaults: 2` would replace the current retention with one that nobody asked for. */
 function lostCompaction(member: Candidate, next: Record<string, string>): TakeoverProblem[] {
   const { spec, etcd } = member;
   const { "auto-compaction-retention": retention = "0", "auto-compaction-mode": mode = "periodic" } = etcd.flags;
@@ -60,7 +63,7 @@ function lostCompaction(member: Candidate, next: Record<string, string>): Takeov
   return [mismatch("settings.autoCompaction.retention", undefined, rule, fix, [path, { mode, retention }])];
 }
 
-/** Keys, revocation lists and logs stay where they are, with their owner. */
+/** Keys, revocation lists and logs stay where they are, and keep their owner. */
 function unreadableFiles(member: Candidate, chosen: [string, string][]): TakeoverProblem[] {
   const { user } = member.etcd;
   const wanted = member.spec.hosts!.user;
@@ -70,7 +73,7 @@ function unreadableFiles(member: Candidate, chosen: [string, string][]): Takeove
   return [mismatch("user", wanted, rule, `Set it to ${user}`, [["user"], user])];
 }
 
-/** While members are restarted, some have the former flags and some the new ones. */
+/** During the rolling restart, some members have the old flags and some have the new ones. */
 function impossibleChange(spec: EtcdSpec, flags: Record<string, string>): TakeoverProblem[] {
   const { "tls-min-version": _, "cipher-suites": __, ...extraArgs } = flags;
   try {
@@ -85,7 +88,7 @@ function impossibleChange(spec: EtcdSpec, flags: Record<string, string>): Takeov
 /** The variables that Go and gRPC read. */
 const READ = /^(GO[A-Z]+|GRPC_\w+|SSL_CERT_(FILE|DIR)|TZ)$/;
 
-/** Those that systemd or a shell sets, and those for etcdctl. */
+/** The variables that systemd or a shell sets, and those meant for etcdctl. */
 const NOT_FOR_ETCD =
   /^(PATH|LANG(UAGE)?|LC_\w+|HOME|USER|LOGNAME|SHELL|SHLVL|(OLD)?PWD|TERM|_|INVOCATION_ID|JOURNAL_STREAM|NOTIFY_SOCKET|WATCHDOG_\w+|SYSTEMD_\w+|MEMORY_PRESSURE_\w+|\w+_DIRECTORY|ETCDCTL_\w+|DAEMON_ARGS)$/;
 

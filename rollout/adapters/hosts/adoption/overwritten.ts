@@ -4,9 +4,9 @@ import { isAccepted } from "../../../x509";
 import { ANY_FOREIGN } from "../scripts";
 import type { ForeignMember } from "./foreign-member";
 
-/** What the package has on a host whose unit an installer has replaced. */
+/** This package's files on a host where an installer has replaced the unit. */
 interface Own {
-  /** The annotations of the next service file. */
+  /** The annotations of the next unit file. */
   template: Record<string, string>;
   /** PEM. Empty without TLS. */
   bundle: string;
@@ -14,8 +14,8 @@ interface Own {
 }
 
 /**
- * The member of such a host. If it can work with the others, a rolling restart takes it over again. `member`: undefined if the
- * installer's service runs no etcd.
+ * The member on a host whose unit was overwritten. If it can work with the other members, a rolling restart adopts it
+ * again. `member` is undefined if the installer's service is not running etcd.
  */
 export async function overwrittenPod(
   name: string,

@@ -6,7 +6,7 @@ import { tlsProblems } from "./tls-problems";
 import { unitProblems } from "./unit-settings";
 import { clientUrls, hostOf, isLoopback, urlsOf } from "./urls";
 
-/** Why a running member cannot be taken over as the spec describes it. */
+/** Why a running member cannot be adopted as the spec describes it. */
 export function problemsOf(member: Candidate): TakeoverProblem[] {
   const impossible = impossibleFlags(member);
   if (impossible.length > 0) return impossible;
@@ -21,7 +21,7 @@ function impossibleFlags(member: Candidate): TakeoverProblem[] {
     const rule = `${nameOf(member)} runs with --config-file=${file}, in which no setting can be read`;
     return [mismatch("adopt", true, rule, "Restore the file with which etcd was started")];
   }
-  // etcd makes its own certificates only for a port that has none.
+  // etcd generates its own certificates only for a port that has none.
   const isSelfSigned = (plane: string): boolean =>
     goBoolean(flags[`${plane}auto-tls`] ?? "") === true && flags[`${plane}cert-file`] === undefined;
   const found: [flag: string, applies: boolean, fix: string][] = [
@@ -61,7 +61,7 @@ function* identity(member: Candidate): Iterable<TakeoverProblem> {
     ]);
 }
 
-/** An upgrade is an update of its own: until then, a person can go back to the former service file. */
+/** An upgrade must be a separate update, so that until then the user can go back to the old unit file. */
 function program(member: Candidate): TakeoverProblem[] {
   const { spec, etcd, lacksBinary } = member;
   const { version, program: path } = etcd;
@@ -108,7 +108,7 @@ function httpPort(member: Candidate): TakeoverProblem[] {
   return [mismatch(path, wanted, rule, `Set it to ${found[0]}`, [["settings", "httpPort"], Number(found[0])])];
 }
 
-/** Clients and members must find the member where it was. */
+/** Clients and peers must still reach the member at its current addresses. */
 function addresses(member: Candidate): TakeoverProblem[] {
   const { spec, ordinal, etcd } = member;
   const { name, address } = hostOfCandidate(member);
@@ -123,7 +123,7 @@ function addresses(member: Candidate): TakeoverProblem[] {
     rule,
     `Set the address to ${known}`,
     [["hosts", ordinal, "address"], known],
-    // SSH has reached the host, and must go on doing so.
+    // SSH works with the configured address, so keep using it.
     [["hosts", ordinal, "ssh", "host"], address, "unless set"],
   );
   const { listenAddress } = hostOfCandidate(member);
@@ -144,7 +144,7 @@ function listeners(member: Candidate, listenAddress: string): TakeoverProblem[] 
   return [mismatch(`hosts[${name}].listenAddress`, listenAddress, rule, fix, [path, "0.0.0.0"])];
 }
 
-/** The listeners that change in ways which no argument prevents. */
+/** Warns about listener changes that no argument can prevent. */
 export function listenerWarnings(member: Candidate): string[] {
   const { etcd } = member;
   const { listenAddress } = hostOfCandidate(member);

@@ -4,7 +4,7 @@ import { SECTION, sectionsOf } from "../scripts";
 
 /** An etcd that runs as a systemd service, and was set up by hand, by an installer or by a package. */
 export interface RunningEtcd {
-  /** Of the service's main process, which may be a shell that has started etcd. */
+  /** The PID of the service's main process, which may be a shell that started etcd. */
   pid: string;
   program: string;
   /** Absent if the program does not print it. */
@@ -15,24 +15,27 @@ export interface RunningEtcd {
   /** The host's time, in milliseconds since 1970. */
   now: number;
   cpus: string;
-  /** The values of its flags by name, also of those that its environment or its config file sets. Paths are absolute. */
+  /** Its flags by name, including those set through its environment or config file. Paths are absolute. */
   flags: Record<string, string>;
-  /** The other variables of its environment. */
+  /** Its other environment variables. */
   variables: Record<string, string>;
-  /** Path of its service file. */
+  /** The path of its unit file. */
   unitPath: string;
-  /** Text of its service file. */
+  /** The content of its unit file. */
   unit: string;
-  /** The texts of the drop-ins by path. systemd applies them to every service file of this name. */
+  /** The content of the drop-ins, by path. systemd applies them to every unit file with this name. */
   dropIns: Record<string, string>;
 }
 
 const DROP_IN = "drop-in ";
 
-/** A member without a quorum never reports its start, so systemd keeps restarting it. The script waits out such a pause. */
+/**
+ * A member without a quorum never reports that it has started, so systemd keeps restarting it. The script waits this
+ * long for the pause between two starts to end.
+ */
 const RESTART_PAUSE_SECONDS = 15;
 
-/** Prints what `readRunning` reads. */
+/** Prints the input for `readRunning`. */
 export function runningScript(service: string): string {
   const unit = quote(`${service}.service`);
   const section = (name: string, command: string): string[] => [
@@ -47,7 +50,7 @@ export function runningScript(service: string): string {
     'children() { for each; do cat "/proc/$each"/task/*/children 2>/dev/null || true; done; }',
     "pid=$main found=",
     "for each in $main $(children $main) $(children $(children $main)); do",
-    // A process with another root folder is in a container.
+    // A process with a different root directory is in a container.
     '  case $(readlink "/proc/$each/exe" 2>/dev/null) in */etcd*) if [ "/proc/$each/root" -ef / ]; then pid=$each; found=yes; break; fi ;; esac',
     "done",
     ...section("pid", 'echo "$main"'),
@@ -65,7 +68,7 @@ export function runningScript(service: string): string {
   ]);
 }
 
-/** The program of a service that runs something else than etcd, such as a container runtime. */
+/** The program that a service runs if it is not etcd, such as a container runtime. */
 export function otherProgram(output: string): string | undefined {
   const program = programIn(sectionsOf(output));
   return program === "" || isEtcd(program) ? undefined : program;
@@ -79,7 +82,7 @@ function isEtcd(program: string): boolean {
   return /\/etcd[^/]*$/.test(program);
 }
 
-/** Undefined if no etcd runs, or if this program has started it. The flags of a config file are not read yet. */
+/** Undefined if etcd is not running, or if this program started it. Does not include the flags from a config file. */
 export function readRunning(output: string): RunningEtcd | undefined {
   const sections = sectionsOf(output);
   const { command = "", environment = "", version = "", unit = "" } = sections;
@@ -110,7 +113,7 @@ export function readRunning(output: string): RunningEtcd | undefined {
   };
 }
 
-/** Leaves out empty values, which etcd takes for absent ones, and makes paths absolute. */
+/** Drops empty values, which etcd treats as unset, and makes paths absolute. */
 export function normalized(flags: Record<string, string>, folder: string): Record<string, string> {
   const set = Object.entries(flags).filter(([, value]) => value !== "");
   const all = { "data-dir": `${flags.name || "default"}.etcd`, ...Object.fromEntries(set) };
@@ -122,7 +125,7 @@ export function normalized(flags: Record<string, string>, folder: string): Recor
   );
 }
 
-/** As Go's package `flag` reads them: `--name=value`, `--name value`, or `--name` for `true`. */
+/** Parses flags like Go's `flag` package: `--name=value`, `--name value`, or `--name` for `true`. */
 function flagsInCommand(args: string[]): Record<string, string> {
   const flags: Record<string, string> = {};
   for (let i = 0; i < args.length; i++) {
@@ -136,7 +139,7 @@ function flagsInCommand(args: string[]): Record<string, string> {
   return flags;
 }
 
-/** etcd reads `ETCD_DATA_DIR` as `--data-dir`. Container images set variables that are no flags. */
+/** etcd reads `ETCD_DATA_DIR` as `--data-dir`. Container images also set variables that are not flags. */
 function flagsInEnvironment(variables: Record<string, string>): Record<string, string> {
   const own = Object.entries(variables).filter(([name]) => /^ETCD_(?!UNSUPPORTED_ARCH$|VERSION$)/.test(name));
   return Object.fromEntries(own.map(([name, value]) => [name.slice(5).toLowerCase().replaceAll("_", "-"), value]));

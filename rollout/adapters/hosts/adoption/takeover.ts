@@ -7,18 +7,18 @@ import { listenerWarnings, problemsOf } from "./problems";
 import { requiredNames, tlsWarnings } from "./tls-problems";
 import { replacedDropIns, unitChanges } from "./unit-settings";
 
-/** What runs on a host. `etcd`: a member that somebody else has set up. */
+/** What runs on a host. `etcd`: a member that somebody else set up. */
 export interface Found extends Partial<Pick<Candidate, "etcd" | "lacksBinary" | "hasTwoCas" | "refusesUpdates">> {
   /** What the service runs instead of etcd. */
   other?: string | undefined;
-  /** Whether this program has installed a member. An interrupted takeover leaves such hosts next to others. */
+  /** Whether this program has installed a member. An interrupted adoption leaves a mix of both kinds of hosts. */
   isOwn: boolean;
 }
 
 const CONTAINERS =
   "etcd in a container cannot be adopted: create a new cluster, and restore a snapshot into it (docs/hosts-adoption.md)";
 
-/** The takeover of all members that somebody else has set up. `found`: by host. */
+/** Plans the adoption of all members that somebody else set up. `found` has one entry per host. */
 export function takeoverOf(spec: EtcdSpec, found: Found[]): Takeover {
   const members = found.flatMap(({ etcd, ...host }, ordinal) => (etcd ? [{ ...host, spec, ordinal, etcd }] : []));
   const problems = [
@@ -100,7 +100,7 @@ function flagNotes(member: Candidate, revision: string | undefined): string[] {
     .map((name) => `--${name}: ${flags[name] ?? "(none)"} => ${next[name] ?? "(none)"}`);
 }
 
-/** Members with the same line share it. */
+/** Merges identical lines from several members into one. */
 function shared(members: Candidate[], linesOf: (member: Candidate) => string[]): string[] {
   const names = new Map<string, string[]>();
   for (const member of members)

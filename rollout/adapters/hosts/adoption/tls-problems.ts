@@ -4,7 +4,7 @@ import { type Candidate, mismatch, nameOf } from "./candidate";
 import { caFiles, clientAuthOf, leafOfRunning } from "./tls";
 import { clientUrls, hostOf, isLoopback, schemeOf, urlsOf } from "./urls";
 
-/** The member must go on admitting the same clients, and no others. */
+/** The member must keep accepting the same clients, and no others. */
 export function* tlsProblems(member: Candidate): Iterable<TakeoverProblem> {
   const { spec, etcd } = member;
   const name = nameOf(member);
@@ -68,7 +68,10 @@ export function tlsWarnings({ hasTwoCas }: Candidate): string[] {
   ];
 }
 
-/** What the flags that admit by name demand of the certificates that the program issues. */
+/**
+ * The names that the member's allowed-CN and allowed-hostname flags require in the certificates that the program
+ * issues.
+ */
 export function requiredNames({ etcd: { flags } }: Candidate): ArgumentEdit[] {
   const first = (flag: string): string[] => flags[flag]?.split(",").slice(0, 1) ?? [];
   const named = (alias: string, name: string): ArgumentEdit => [

@@ -11,7 +11,7 @@ export interface LeafPaths {
 
 type MemberAlias = Exclude<Alias, "metrics-exporter">;
 
-/** What the member speaks now. */
+/** The stage that matches the schemes that the member currently serves. */
 export function stageOfRunning(etcd: RunningEtcd, preferred: string): Stage {
   const stage = { http: "plain", https: "tls" } as const;
   const { address, scheme } = clientPlace(etcd, preferred);
@@ -39,16 +39,16 @@ export function caFiles({ flags }: RunningEtcd): string[] {
   return [...new Set([flags["trusted-ca-file"], flags["peer-trusted-ca-file"]])].filter((file) => file !== undefined);
 }
 
-/** The certificate that the member shows on a port. A port without TLS will get that of the other. */
+/** The certificate that the member presents on a port. A port without TLS will get the other port's certificate. */
 export function leafOfRunning(etcd: RunningEtcd, alias: "server" | "peer"): LeafPaths | undefined {
   const [server, peer] = [leafIn(etcd, ""), leafIn(etcd, "peer-")];
   return alias === "server" ? (server ?? peer) : (peer ?? server);
 }
 
 /**
- * The TLS settings of a member with TLS, as if this program had started it. Its certificates are in the folders that the
- * spec names, so that they can be replaced there. Peers have a folder of their own if they have another
- * certificate than the server.
+ * The TLS settings of a member with TLS, as if this program had started it. Its certificates are in the directories
+ * that the spec names, so that they can be replaced there. The peer certificate gets a separate directory if it differs
+ * from the server certificate.
  */
 export function tlsOfRunning(etcd: RunningEtcd, { tls }: Pick<EtcdSpec, "tls">): MemberTls {
   const folder = (alias: MemberAlias) => certificateOf(tls, alias)?.secretName ?? "server";

@@ -5,26 +5,26 @@ import { DEFINES_PROCESS } from "../scripts";
 import { type Candidate, mismatch, nameOf } from "./candidate";
 import type { RunningEtcd } from "./running";
 
-/** A line of a service file, such as `LimitNOFILE=40000`. */
+/** A line of a unit file, such as `LimitNOFILE=40000`. */
 interface Setting {
   section: string;
   name: string;
   value: string;
 }
 
-/** Settings that the takeover reads from the process, or that only describe the service. */
+/** Settings that the adoption reads from the process instead, or that only describe the service. */
 const READ = /^(Description|Documentation|Type|NotifyAccess|ExecStart|Environment|EnvironmentFile|PassEnvironment)$/;
 
-/** Settings that the new service file decides, and those that would run or need files of the former installation. */
+/** Settings that the new unit file determines, and settings that would run or need files from the old installation. */
 const NOT_KEPT =
   /^(Restart|RestartSec|User|Group|DynamicUser|Timeout(Start|Stop)?Sec|StartLimit\w+|(Working|Root)Directory|Standard(Output|Error)|SyslogIdentifier|KillMode|PermissionsStartOnly|PIDFile|Exec\w+|Condition\w+|Assert\w+)$/;
 
-/** Those of them that the new service file has, too. */
+/** Settings that are not carried over, but that the new unit file has anyway. */
 const SAME = ["Restart=on-failure", "RestartSec=5", "RestartSec=5s", "WantedBy=multi-user.target"];
 
 const DEPENDENCY = /^(After|Before|Wants|Requires)$/;
 
-/** Units that the service needs no longer, or that are there whenever it starts. */
+/** Units that the service no longer needs, or that are always available when it starts. */
 const COMMON =
   /^((network|network-online|network-pre|local-fs|nss-lookup|basic|sysinit|multi-user)\.target|(syslog|network|systemd-networkd|NetworkManager)\.service)$/;
 
@@ -32,7 +32,7 @@ function definesProcess(text: string): boolean {
   return new RegExp(DEFINES_PROCESS.replaceAll("[[:space:]]", "[ \\t]"), "m").test(text);
 }
 
-/** The drop-ins that stay in force. The others would break the new service file, and are set aside like the former one. */
+/** The drop-ins that stay in effect. The rest would break the new unit file, and are set aside like the old unit file. */
 export function keptDropIns({ dropIns }: RunningEtcd): Record<string, string> {
   return Object.fromEntries(Object.entries(dropIns).filter(([, text]) => !definesProcess(text)));
 }
@@ -54,7 +54,7 @@ function lineOf({ name, value }: Setting): string {
   return `${name}=${value}`;
 }
 
-/** The settings that go into a drop-in, and those that the member loses. */
+/** The settings that move to a drop-in, and the settings that the member loses. */
 export function unitChanges({ spec, etcd }: Candidate): { kept: string[]; lost: string[] } {
   const all = replacedSettings(etcd);
   const same = [...SAME, ...["User", "Group"].map((name) => `${name}=${spec.hosts!.user}`)];
@@ -62,7 +62,7 @@ export function unitChanges({ spec, etcd }: Candidate): { kept: string[]; lost: 
   return { kept: all.filter(isKept).map(lineOf), lost: lost.filter((line) => !same.includes(line)) };
 }
 
-/** The text of that drop-in; undefined if no setting stays. */
+/** The drop-in with the kept settings, or undefined if there are none. */
 export function adoptedDropIn(etcd: RunningEtcd): string | undefined {
   const kept = replacedSettings(etcd).filter(isKept);
   if (kept.length === 0) return undefined;
@@ -76,7 +76,7 @@ export function adoptedDropIn(etcd: RunningEtcd): string | undefined {
   ].join("\n");
 }
 
-/** A drop-in in another folder belongs to a package, or applies to other services, too. */
+/** A drop-in in another directory belongs to a package, or also applies to other services. */
 export function unitProblems(member: Candidate): TakeoverProblem[] {
   const hosts = member.spec.hosts!;
   const { dropIns } = layoutOf(hosts);

@@ -1,7 +1,7 @@
 import { CLIENT_PORT } from "../../../../config";
 import type { RunningEtcd } from "./running";
 
-/** The values of the flags that a URL is read from, if etcd was started without them. */
+/** etcd's defaults for the URL flags. */
 const DEFAULT_URLS = {
   "listen-client-urls": "http://localhost:2379",
   "listen-client-http-urls": "",
@@ -27,7 +27,7 @@ export function clientPlace(etcd: RunningEtcd, preferred: string): Place {
   return placeOf(urls, preferred);
 }
 
-/** The same for the port that serves HTTP. */
+/** Like `clientPlace`, for the port that serves HTTP. */
 export function httpPlace(etcd: RunningEtcd, preferred: string): Place & { port: number } {
   const urls = urlsOf(etcd, "listen-client-http-urls");
   if (urls.length === 0) return { ...clientPlace(etcd, preferred), port: CLIENT_PORT };

@@ -15,9 +15,9 @@ import { type Authentication, type LivePod, tolerate } from "../ports";
 import { jwtProblems } from "./jwt";
 
 /**
- * Throws `Refusal` if etcd's authentication is on and the update has no user of the role root, or will have none after
- * a change of TLS. Only such a user may read the members' status, move the leadership and register peer URLs. If the
- * cluster does not answer, this does not throw.
+ * Throws `Refusal` if etcd's authentication is enabled and the update has no user with the root role, or will have none
+ * after a TLS change. Only such a user may read the members' status, transfer the leadership and register peer URLs. Does
+ * not throw if the cluster does not answer.
  */
 export async function assertAuthentication(cluster: Cluster, pods: LivePod[]): Promise<void> {
   const { spec } = cluster;
@@ -28,10 +28,10 @@ export async function assertAuthentication(cluster: Cluster, pods: LivePod[]): P
   refuse(await denialProblems(cluster, pods));
 }
 
-/** `user`: who has asked. */
+/** `user`: the user that made the request. */
 type Answer = Authentication & { user: string | undefined };
 
-/** What the members in these pods have against the update's user. */
+/** Problems if the members in these pods reject the update's user. */
 export async function denialProblems(cluster: Cluster, pods: LivePod[]): Promise<CodedProblem[]> {
   if (!pods.some((pod) => pod.ready)) return [];
   const found = await cluster
@@ -47,7 +47,7 @@ export async function denialProblems(cluster: Cluster, pods: LivePod[]): Promise
   return problem ? [problem] : [];
 }
 
-/** On hosts, the update signs in as root, or shows a certificate that names such a user. */
+/** On hosts, the update signs in as root, or presents a certificate that names a user with the root role. */
 function rootProblem(spec: EtcdSpec, { denied, user }: Answer): CodedProblem | undefined {
   if (denied === undefined && (user !== undefined || showsCertificates(spec))) return undefined;
   const [rule, fix] =

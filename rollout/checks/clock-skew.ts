@@ -3,7 +3,7 @@ import { LONGEST_CLOCK_WAIT_MS } from "../certificates";
 import { platformPorts } from "../cluster";
 import type { Ports } from "../ports";
 
-/** A larger difference of the clocks is reported. */
+/** A larger clock skew is reported. */
 const TOLERATED_MS = 30_000;
 
 /** The difference between this machine's clock and that of the API server or of the hosts. */
@@ -14,7 +14,7 @@ export interface ClockSkew {
   text: string;
 }
 
-/** Compares the clocks. `undefined` if they agree, or if the cluster does not tell the time. */
+/** Compares the clocks. `undefined` if they agree, or if the cluster does not report its time. */
 export async function clockSkew(ports: Ports): Promise<ClockSkew | undefined> {
   const { clock } = ports;
   const theirs = await platformPorts(ports).members.ping();
@@ -36,8 +36,8 @@ function difference(aheadMs: number): string {
 }
 
 /**
- * The problem if the clock of this machine is far behind and the update issues certificates. A certificate is valid from
- * the moment of its issue. Until this machine's clock reaches that moment, it cannot ask the members that serve the
+ * Reports a problem if this machine's clock is far behind and the update issues certificates. A certificate is valid from
+ * the moment it is issued. Until this machine's clock reaches that moment, it cannot connect to members that serve the
  * certificate.
  */
 export function lateClockProblem({ aheadMs }: ClockSkew): CodedProblem | undefined {

@@ -20,7 +20,7 @@ export function supportingObjectsOf(spec: EtcdSpec): KubeObject[] {
   ];
 }
 
-/** Names those of Pulumi's objects that somebody has deleted, with the way back. Pulumi itself notices that only in a refresh. */
+/** Lists the Pulumi-managed objects that somebody has deleted, with the fix. Pulumi itself notices that only in a refresh. */
 export async function deletedObjects({ kube }: KubePorts, objects: KubeObject[]): Promise<string[]> {
   const live = await Promise.all(
     objects.map(({ apiVersion, kind, metadata }) => kube.get(apiVersion, kind, metadata.namespace, metadata.name)),

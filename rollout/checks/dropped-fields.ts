@@ -1,7 +1,10 @@
 import { type CodedProblem, codedProblem, type EtcdSpec, joinPath } from "../../config";
 import type { KubeObject } from "../../manifests";
 
-/** The API server silently drops fields of a pod that it does not know, or whose feature is off. `admitted`: from a dry run. */
+/**
+ * The API server silently drops pod fields that are unknown or behind a disabled feature gate. `admitted`: the pod from a
+ * dry run.
+ */
 export function droppedFieldProblems({ pod }: EtcdSpec, admitted: KubeObject | undefined): CodedProblem[] {
   const rule = "is dropped by this Kubernetes cluster, which does not know the field or has its feature turned off";
   return (admitted ? droppedPaths(pod?.spec, admitted.spec, "pod.spec") : []).map((path) =>

@@ -7,7 +7,7 @@ const NEVER = "The cluster has no certificates that would need another update.";
 
 export function dueSentence(leaves: LeafTerm[], now: number): string | undefined {
   if (leaves.length === 0) return NEVER;
-  // No update helps an application that it does not restart.
+  // An update does not help an application that it does not restart.
   const horizon = holdsUntil(leaves.filter(({ loaded }) => !loaded?.isUndeclared));
   const note = trustExpiryNote(leaves, now);
   const more = note?.needsMore && `${note.text.replace(/^./, (first) => first.toUpperCase())}.`;

@@ -21,8 +21,8 @@ import { MARK } from "./field-owners";
 import { at } from "./field-sets";
 
 /**
- * Finds objects of ours that Kubernetes has, but Pulumi's state lacks. Pulumi must import them, because it refuses to create an
- * object that exists. See docs/adr/0025.
+ * Finds objects of ours that exist in Kubernetes but not in Pulumi's state. Pulumi must import them, because it refuses
+ * to create an object that exists. See docs/adr/0025.
  */
 
 export interface ExistingObject {
@@ -31,35 +31,35 @@ export interface ExistingObject {
   uid: string;
   /** Immutable fields that Kubernetes has filled in. Pulumi would replace the object to remove them. */
   filledIn: string[];
-  /** The field manager that Pulumi made up for it in another state. A new one would conflict with it. */
+  /** The field manager that Pulumi generated for it in another state. A new manager would conflict with it. */
   fieldManager?: string | undefined;
 }
 
-/** By `objectKey`. */
+/** Keyed by `objectKey`. */
 export type ExistingObjects = Record<string, ExistingObject>;
 
 /** The objects that this package's components have in Pulumi's state. */
 export interface RecordedObjects {
-  /** By `fullName`. */
+  /** The `fullName` of each object. */
   names: string[];
-  /** In the same order. */
+  /** In the same order as `names`. */
   uids: string[];
   /** Whether the stack has components in several Kubernetes clusters, so that a name does not identify an object. */
   isSpread: boolean;
-  /** The labels and annotations that Pulumi wrote last, by `fullName`. */
+  /** The labels and annotations that Pulumi last wrote, keyed by `fullName`. */
   written?: Record<string, AddedMetadata>;
 }
 
 export interface Search {
   /** Absent if the state could not be read. */
   recorded?: RecordedObjects | undefined;
-  /** The last result. Its objects stay in it for as long as they exist. */
+  /** The previous result. Its objects stay in the result for as long as they exist. */
   before?: ExistingObjects | undefined;
   /** Whether the state lacks the component. */
   isNew: boolean;
 }
 
-/** All that Pulumi creates for a cluster, apart from its own issuer. The workload has only its metadata. */
+/** All objects that Pulumi creates for a cluster, except the cluster's own issuer. The workload has only its metadata. */
 export function objectsOf(spec: EtcdSpec): KubeObject[] {
   const { name, namespace, workload } = spec;
   const metadata = { name, namespace, labels: labels(spec, "member"), annotations: { [OWNER]: "" } };
@@ -74,7 +74,10 @@ export function objectsOf(spec: EtcdSpec): KubeObject[] {
   ];
 }
 
-/** Undefined if there are none. Throws `Refusal` if somebody else's object has the name of a wanted one. */
+/**
+ * Returns undefined if no object needs importing. Throws `Refusal` if somebody else's object has the name of a wanted
+ * one.
+ */
 export async function findExisting(
   { kube }: KubePorts,
   wanted: KubeObject[],
@@ -84,7 +87,7 @@ export async function findExisting(
   const found: ExistingObjects = {};
   const problems: CodedProblem[] = [];
   const asked = wanted.filter((each) => isNew || recorded?.isSpread || !isNamed(each) || objectKey(each) in before);
-  // The check of permissions names the missing ones.
+  // The permission check reports missing permissions.
   const read = ({ apiVersion, kind, metadata }: KubeObject): Promise<KubeObject | undefined> =>
     kube.get(apiVersion, kind, metadata.namespace, metadata.name).catch(tolerate("forbidden"));
   for (const [index, live] of (await Promise.all(asked.map(read))).entries()) {
@@ -101,7 +104,7 @@ export async function findExisting(
   return Object.keys(found).length > 0 ? found : undefined;
 }
 
-/** Whether this package has made the object for a component of this name. Checks of the owner come before. */
+/** Whether this package created the object for a component of this name. The owner has already been checked. */
 function isMadeAs(live: KubeObject, wanted: KubeObject): boolean {
   const hasOwner = ({ metadata }: KubeObject): boolean => metadata.annotations?.[OWNER] !== undefined;
   const marks = ["app.kubernetes.io/managed-by", "app.kubernetes.io/instance"];
@@ -121,7 +124,7 @@ const IMMUTABLE: Record<string, string[]> = {
 
 function describe(live: KubeObject, wanted: KubeObject): ExistingObject {
   const isUnset = (field: string): boolean => (wanted.spec as Record<string, unknown>)[field] === undefined;
-  // Another stack's patch has such a manager, too. An apply under its name would remove what it has set.
+  // A patch from another stack has such a manager too, and applying under that name would remove the patch's fields.
   const madeUp = managersOf(live).find(
     ({ manager, fieldsV1 }) => manager.startsWith("pulumi-kubernetes-") && at(fieldsV1, "f:metadata", "f:labels", MARK),
   );

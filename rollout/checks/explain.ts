@@ -2,7 +2,7 @@ import { type Cluster, DeadlineError, eventsOf, isOnKubernetes, type KubeCluster
 import { ANY_FAILURE, tolerate } from "../ports";
 import { clockSkew } from "./clock-skew";
 
-/** Adds to an error what may be its cause: a pod that Kubernetes cannot create, or a wrong clock. */
+/** Adds possible causes to an error: a pod that Kubernetes cannot create, or clock skew. */
 export async function explainFailure(cluster: Cluster, error: unknown): Promise<unknown> {
   if (!(error instanceof Error)) return error;
   const hasWaited = error instanceof DeadlineError && isOnKubernetes(cluster);

@@ -9,16 +9,16 @@ const TEMPLATE = ["f:spec", "f:template"];
 
 const OURS = { manager: FIELD_MANAGER, operation: "Apply" } as const;
 
-/** Pulumi creates objects under these names, and also updates them so if server-side apply is turned off. */
+/** The field managers that Pulumi uses to create objects, and also to update them if server-side apply is disabled. */
 const CREATOR = /^pulumi-(resource-)?kubernetes/;
 
-/** Pulumi takes the fields of these managers in every update of an object, and so removes what they have added. */
+/** Pulumi takes over these managers' fields whenever it updates an object, and so removes what they have added. */
 export const REPLACEABLE_MANAGERS = /^(kubectl|before-first-apply)/;
 
-/** A name for such fields that Pulumi leaves alone. */
+/** The manager that we move those fields to, which Pulumi leaves alone. */
 export const KEPT = { manager: "pulumi-etcd-from-kubectl", operation: "Update" } as const;
 
-/** The annotation of `kubectl rollout restart`, which no config has. */
+/** The annotation that `kubectl rollout restart` sets. No config sets it. */
 const RESTARTED = "f:kubectl.kubernetes.io/restartedAt";
 
 function isForeign({ manager }: ManagedFields): boolean {
@@ -33,13 +33,13 @@ function hasCreated({ manager, operation }: ManagedFields): boolean {
   return operation === "Update" && CREATOR.test(manager);
 }
 
-/** Whether this tool has written a copy of our object or template, as a restore or `kubectl rollout undo` does. */
+/** Whether this manager has written a copy of our object or template, as a restore or `kubectl rollout undo` does. */
 export function hasCopied({ fieldsV1 }: ManagedFields): boolean {
   const hash = at(fieldsV1, ...TEMPLATE, "f:metadata", "f:annotations", `f:${TEMPLATE_HASH}`);
   return (hash ?? at(fieldsV1, "f:metadata", "f:labels", MARK)) !== undefined;
 }
 
-/** Whether it owns a field that a config can change, whichever tool it is. The dry run of a preview would conflict with it. */
+/** Whether this manager, of any tool, owns a field that a config can change. A preview's dry run would conflict with it. */
 function hasEdited(entry: ManagedFields): boolean {
   const { manager, subresource, fieldsV1 } = entry;
   if (manager === FIELD_MANAGER || hasCreated(entry)) return false;
@@ -50,13 +50,13 @@ function hasEdited(entry: ManagedFields): boolean {
   return keys.some((key) => ![".", RESTARTED, `f:${TEMPLATE_HASH}`].includes(key));
 }
 
-/** What other tools own of the workload. Server-side apply conflicts with them, and never removes their fields. */
+/** Other tools that own fields of the workload. Server-side apply conflicts with them, and never removes their fields. */
 export function otherOwners(workload: KubeObject): { copiedBy: string[]; isEdited: boolean } {
   const copies = foreignEntries(workload).filter(hasCopied);
   return { copiedBy: copies.map(({ manager }) => manager), isEdited: managersOf(workload).some(hasEdited) };
 }
 
-/** Gives the fields of copied objects back to our field manager. It changes no field's value. */
+/** Returns the fields of copied objects to our field manager, without changing any value. */
 export async function reclaimFields({ kube }: KubePorts, place: WorkloadPlace): Promise<void> {
   const { name, namespace } = place;
   const own = `app.kubernetes.io/managed-by=pulumi-etcd,app.kubernetes.io/instance=${name}`;
@@ -65,14 +65,14 @@ export async function reclaimFields({ kube }: KubePorts, place: WorkloadPlace): 
     kube.list(CERT_MANAGER, "Certificate", namespace, own).catch(tolerate("forbidden")),
     kube.list("batch/v1", "CronJob", namespace, own).catch(tolerate("forbidden")),
     ...maps.map((map) => kube.get("v1", "ConfigMap", namespace, map)),
-    // It comes last, because it shows that there is something to do.
+    // The workload comes last, because its managers are the sign that there is something to reclaim.
     kube.workload(place as EtcdSpec).then((workload) => workload?.object),
   ]);
   for (const object of found.flat())
     if (object && foreignEntries(object).some(hasCopied)) await kube.setManagers(object, reclaimed(object));
 }
 
-/** Other labels and annotations stay with the tool, so that the next apply does not remove them. */
+/** Other labels and annotations stay with their manager, so that the next apply does not remove them. */
 export function reclaimed(object: KubeObject): ManagedFields[] {
   const copies = foreignEntries(object).filter(hasCopied);
   const annotations = [TLS_SETTINGS, ...Object.keys(FOR_PULUMI)].map((key) => [
@@ -85,9 +85,10 @@ export function reclaimed(object: KubeObject): ManagedFields[] {
 }
 
 /**
- * The workload's field managers, arranged so that the engine's apply gives the same template as Pulumi's; undefined if they are.
- * The engine must own what Pulumi has created, or it could not remove a field. What kubectl has added to the template, such as the
- * annotation of `rollout restart`, reaches the members, so Pulumi must not remove it afterwards.
+ * Rearranges the workload's field managers so that the engine's apply yields the same template as Pulumi's; undefined if
+ * no change is needed. The engine must own the fields that Pulumi created, or it could not remove them. Anything that
+ * kubectl has added to the template, such as the `rollout restart` annotation, reaches the members, so Pulumi must not
+ * remove it afterwards.
  */
 export function sharedManagers(workload: KubeObject): ManagedFields[] | undefined {
   const added = (entry: ManagedFields): boolean =>
@@ -99,7 +100,7 @@ export function sharedManagers(workload: KubeObject): ManagedFields[] | undefine
   return entries === present ? undefined : entries.filter(({ fieldsV1 }) => Object.keys(fieldsV1).length > 0);
 }
 
-/** Writes `sharedManagers`. It changes no field's value. */
+/** Writes the result of `sharedManagers`, without changing any field's value. */
 export async function shareFields({ kube }: KubePorts, place: WorkloadPlace): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     const workload = (await kube.workload(place as EtcdSpec))?.object;

@@ -7,7 +7,10 @@ export function at(fields: FieldSet | undefined, ...path: string[]): FieldSet | 
   return path.reduce((inner, key) => inner?.[key], fields);
 }
 
-/** The entries of an object after the fields below `paths` have gone from the `givers` to the `heir`, whose entry comes first. */
+/**
+ * An object's entries after the fields under `paths` have moved from the `givers` to the `successor`, whose entry comes
+ * first.
+ */
 export function handOver(
   object: KubeObject,
   entries: ManagedFields[],

@@ -7,30 +7,31 @@ import { hasCopied, KEPT, REPLACEABLE_MANAGERS } from "./field-owners";
 import { handOver } from "./field-sets";
 
 /**
- * Before each update of an object, Pulumi's plugin takes the fields of kubectl's managers, and its apply then removes those that the
- * program does not set. So these go to a manager that the plugin leaves alone. See docs/adr/0025.
+ * Before it updates an object, Pulumi's plugin takes over the fields of kubectl's managers, and its apply then removes
+ * those that the program does not set. To keep them, we move them to a manager that the plugin leaves alone. See
+ * docs/adr/0025.
  */
 
-/** The plugin takes the fields of this manager, too. */
+/** The plugin also takes over this manager's fields. */
 const CREATOR = { manager: "pulumi-kubernetes", operation: "Update" } as const;
 
 /** Annotations that are added to an object after it was rendered. */
 const NOTES = /^f:pulumi(\.com|-etcd)\//;
 
-/** Fields of `spec` that Kubernetes does not accept beside one that we set. */
+/** Fields of `spec` that are mutually exclusive with a field that we set. */
 const ALTERNATIVE_FIELDS = ["f:minAvailable", "f:renewBeforePercentage"];
 
 const ATTEMPTS = 5;
 const PAUSE_MS = 100;
 
-/** Writes `keepingManagers` for those of the objects that exist. It changes no field's value. */
+/** Writes the result of `keepingManagers` to each of these objects that exists, without changing any field's value. */
 export async function keepForeignFields(
   ports: KubePorts,
   wanted: KubeObject[],
   recorded?: RecordedObjects,
 ): Promise<void> {
   const keep = (object: KubeObject): Promise<void> => keepOn(ports, object, recorded?.written?.[fullName(object)]);
-  // The check of permissions names the missing ones, and without them Pulumi cannot write the object either.
+  // The permission check reports missing permissions, and without them Pulumi cannot write the object either.
   await Promise.all(wanted.map((object) => keep(object).catch(tolerate("forbidden"))));
 }
 
@@ -52,8 +53,8 @@ async function keepOn({ kube, clock }: KubePorts, wanted: KubeObject, last: Adde
 }
 
 /**
- * The field managers with which Pulumi's apply of `wanted` removes nothing of anybody else; undefined if the object has them.
- * `written`: the keys of the labels and annotations that Pulumi wrote last.
+ * The field managers that keep Pulumi's apply of `wanted` from removing anybody else's fields; undefined if no change is
+ * needed. `written`: the keys of the labels and annotations that Pulumi last wrote.
  */
 export function keepingManagers(
   live: KubeObject,
@@ -69,13 +70,14 @@ export function keepingManagers(
     if (paths.length > 0) entries = handOver(live, entries, giver, successor, paths);
   };
   for (const entry of present.filter(isTaken)) {
-    // In a copy of our object, as from a restore, keys that the config has dropped since are still ours.
+    // In a copy of our object, such as one from a restore, keys that have since been removed from the config are still
+    // ours.
     const isOurs = ([part, , key = ""]: string[]): boolean =>
       hasCopied(entry) && (part === "f:spec" || written.includes(key.slice(2)));
     const foreign = leavesOf(entry.fieldsV1).filter((path) => isForeign(path, wanted) && !isOurs(path));
     move(({ manager, operation }) => manager === entry.manager && operation === entry.operation, KEPT, foreign);
   }
-  // A field that the config has begun to set is ours from now on, so that removing it from the config removes it.
+  // Once the config sets a field, we own it, so that removing it from the config removes it from the object.
   const kept = leavesOf(present.find(isKept)?.fieldsV1 ?? {});
   const claimed = kept.filter((path) => isSet(path, wanted));
   move(isKept, CREATOR, claimed);
@@ -90,11 +92,11 @@ function leavesOf(fields: FieldSet): string[][] {
   );
 }
 
-/** What `MemberSet` sets. `sharedManagers` looks after the template. */
+/** The fields that `MemberSet` sets. `sharedManagers` handles the template. */
 const OF_WORKLOAD =
   /^f:(replicas|serviceName|selector|updateStrategy|pod(Management|Placement)Policy|revisionHistoryLimit|template|volumeClaimTemplates)$/;
 
-/** A workload is wanted without its `spec`, which depends on the running members. */
+/** For a workload, `wanted` has no `spec`, because that depends on the running members. */
 function isForeign(path: string[], wanted: KubeObject): boolean {
   const [part, field = "", key = ""] = path;
   if (part === "f:metadata" && field === "f:annotations" && NOTES.test(key)) return false;
@@ -107,7 +109,7 @@ function isSet(path: string[], object: KubeObject): boolean {
   return path.reduce<unknown>(child, object) !== undefined;
 }
 
-/** A step is `.` for the value itself, `f:` and a field's name, `k:` and the keys of a list's item, or `v:` and an item. */
+/** A step is `.` (the value itself), `f:` plus a field name, `k:` plus the keys of a list item, or `v:` plus an item. */
 function child(value: unknown, step: string): unknown {
   if (step === "." || value === undefined) return value;
   const text = step.slice(2);

@@ -4,7 +4,7 @@ import type { KubeCluster } from "../cluster";
 
 const CURVES: Record<string, string> = { ES256: "prime256v1", ES384: "secp384r1", ES512: "secp521r1" };
 
-/** A member does not start with a key that it cannot use. The messages never quote it. */
+/** A member does not start with an unusable key. The messages never quote the key. */
 export async function jwtProblems(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { auth, namespace } = cluster.spec;
   if (!auth?.jwt) return [];

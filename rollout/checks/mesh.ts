@@ -2,7 +2,7 @@ import { memberName, PEER_PORT } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 
-/** By the name of their sidecar: the annotations that take a port out of the mesh, and the key that takes a Job out. */
+/** For each mesh: its sidecar, the annotations that exclude a port, and the config key that disables injection for Jobs. */
 const MESHES = [
   {
     sidecar: "istio-proxy",
@@ -21,7 +21,7 @@ function has(pod: KubeObject, sidecar: string, ...lists: ("containers" | "initCo
   return lists.some((list) => spec[list]?.some(({ name }) => name === sidecar));
 }
 
-/** etcd compares the address of a peer's connection with the peer's certificate. `coming`: the next pod, if it is known. */
+/** etcd checks a peer's source address against the peer's certificate. `coming`: the next pod, if it is known. */
 export async function memberMeshWarnings(
   { ports, spec }: KubeCluster,
   coming: KubeObject | undefined,
@@ -39,7 +39,10 @@ export async function memberMeshWarnings(
   });
 }
 
-/** A native sidecar, which is an init container, starts first and ends with the Job. `own`: the containers that were sent. */
+/**
+ * Native sidecars (init containers) are fine, because they start first and end with the Job. `own`: the containers that
+ * we sent.
+ */
 export function jobMeshWarnings(pod: KubeObject | undefined, own: { name: string }[] = []): string[] {
   const { containers = [] } = (pod?.spec ?? {}) as { containers?: { name: string }[] };
   const added = containers.filter(({ name }) => !own.some((each) => each.name === name));

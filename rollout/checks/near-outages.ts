@@ -1,12 +1,12 @@
 import { certificateSource, type EtcdSpec, heldSecretName, leafPath } from "../../config";
 import { type LeafTerm, moment, TOO_SHORT_MS, WARN_MS } from "./trust-expiry";
 
-/** A daily job gets no second chance within this time. */
+/** A daily job may get no second attempt within this time. */
 const LAST_CHANCE_MS = 2 * 86_400_000;
 
 /**
- * What cuts members or clients off within two weeks, and what no update prevents until somebody acts: one line for each, with
- * the remedy. Whatever cert-manager or a later update renews in time is left out.
+ * Lists what will cut members or clients off within two weeks unless somebody acts, one line each, with the fix. Leaves
+ * out anything that cert-manager or a later update will renew in time.
  */
 export function nearOutages(spec: EtcdSpec, terms: LeafTerm[], now: number): string[] {
   const lines = terms.map((term) =>
@@ -44,7 +44,7 @@ function endingLeaf(spec: EtcdSpec, term: LeafTerm, now: number): string | undef
 function endingCa(spec: EtcdSpec, term: LeafTerm, now: number): string | undefined {
   const { ends, caEnds, intermediate, renewal, isHeld } = term;
   if (caEnds === undefined || caEnds - now >= WARN_MS) return undefined;
-  // The certificate is replaced before, together with its chain.
+  // The certificate and its chain are replaced before the intermediate expires.
   if (intermediate && caEnds > ends) return undefined;
   const { exchangedFrom, renewal: next } = renewal?.by ?? {};
   const isRenewed = exchangedFrom !== undefined || (next && next.at < caEnds && !isOverdue(next.at, caEnds, now));
@@ -59,7 +59,7 @@ function endingCa(spec: EtcdSpec, term: LeafTerm, now: number): string | undefin
   return `etcd:tls: the CA of ${renewal.by.label} ${when}. ${fix}, and run an update`;
 }
 
-/** cert-manager gives the CA another key, and signs with it before a daily update has made the members trust it. */
+/** Warns if cert-manager will change the CA's key and sign with it before a daily update can make the members trust it. */
 function rekeyedCa({ renewal }: LeafTerm, now: number): string | undefined {
   if (!renewal?.by.trusted || !renewal.by.renewal?.rekeys) return undefined;
   const { at, everyMs, by } = renewal;
@@ -69,7 +69,7 @@ function rekeyedCa({ renewal }: LeafTerm, now: number): string | undefined {
   return `etcd:tls: ${by.label} renews its CA with another key on ${moment(from)}, and signs with it before an update can make the members trust it. Set privateKey.rotationPolicy: Never in the Certificate of that CA`;
 }
 
-/** cert-manager gets half of the time between the renewal and the expiry. */
+/** A renewal is overdue once half of the time between the renewal time and the expiry has passed. */
 function isOverdue(renewsAt: number, ends: number, now: number): boolean {
   return now > (renewsAt + ends) / 2;
 }

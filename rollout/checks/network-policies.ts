@@ -32,8 +32,8 @@ interface Connection {
 }
 
 /**
- * Names the connections that NetworkPolicies of the namespace deny for certain. It is only a warning, because a network may ignore
- * them, or have policies of its own kind.
+ * Lists the connections that the namespace's NetworkPolicies definitely deny. This is only a warning, because the network
+ * plugin may ignore them, or have its own kind of policies.
  */
 export async function deniedConnections(cluster: KubeCluster): Promise<string[]> {
   const { spec, ports } = cluster;
@@ -93,9 +93,9 @@ function denying(policies: KubeObject[], type: "Ingress" | "Egress", { from, to,
 
 function mayHavePort({ ports: allowed = [] }: Rule, ports: Connection["ports"]): boolean {
   if (allowed.length === 0) return true;
-  // The storage has another port than DNS and etcd.
+  // The snapshot storage uses a different port from DNS and etcd.
   if (!ports) return allowed.some(({ port }) => ![...DNS_PORTS, CLIENT_PORT, PEER_PORT].includes(port as number));
-  // The DNS pods name their ports themselves.
+  // The DNS pods choose their own port names, so any named port may match.
   if (ports === DNS_PORTS && allowed.some(({ port }) => typeof port === "string")) return true;
   return allowed.some((each) => ports.some((wanted) => covers(each, wanted)));
 }
@@ -104,7 +104,7 @@ function covers({ port, endPort }: NonNullable<Rule["ports"]>[number], wanted: n
   return port === undefined || port === wanted || (Number(port) <= Number(wanted) && Number(wanted) <= Number(endPort));
 }
 
-/** Neither the labels of namespaces nor the addresses of pods are read. */
+/** Namespace labels and pod addresses are not read, so they are assumed to match. */
 function mayHavePeer(peers: Peer[] = [], pod: Labels | undefined): boolean {
   return !pod || peers.length === 0 || peers.some(({ podSelector = {} }) => selects(podSelector, pod));
 }

@@ -3,16 +3,19 @@ import { DEFAULT_USER, type KubeObject, podSecurity } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import type { ApiRejection } from "../ports";
 
-/** OpenShift assigns these from the namespace's range, unless a pod may use another SCC than `restricted-v2`. */
+/** OpenShift assigns these from the namespace's range, unless a pod may use an SCC other than `restricted-v2`. */
 const IDS = ["runAsUser", "fsGroup"] as const;
 
-/** Annotation of an admitted pod: whether its ServiceAccount may use the SCC, or only the user who has sent it. */
+/**
+ * An annotation on an admitted pod that says whether its ServiceAccount may use the SCC, or only the user who submitted
+ * it.
+ */
 const ADMITTED_FOR = "security.openshift.io/validated-scc-subject-type";
 
 export const OPENSHIFT_ADVICE =
   "Set runAsUser, runAsGroup and fsGroup to null in etcd:pod.securityContext, or first let the pods' ServiceAccount use the SCC nonroot-v2: see docs/namespaces.md (OpenShift)";
 
-/** `refusal`: that of a member's pod in a dry run. */
+/** `refusal`: why a dry run of a member's pod was rejected. */
 export async function openShiftProblems(
   cluster: KubeCluster,
   refusal: ApiRejection | undefined,
@@ -24,7 +27,10 @@ export async function openShiftProblems(
   ];
 }
 
-/** An administrator's dry run passes by the administrator's own SCCs, so it proves nothing. `admitted`: its pod. */
+/**
+ * An administrator's dry run passes because of the administrator's own SCCs, so it proves nothing. `admitted`: the dry
+ * run's pod.
+ */
 export async function openShiftWarnings(cluster: KubeCluster, admitted: KubeObject | undefined): Promise<string[]> {
   const security = podSecurity(cluster.spec.pod);
   if (!IDS.some((id) => security[id] === DEFAULT_USER)) return [];
@@ -36,7 +42,7 @@ export async function openShiftWarnings(cluster: KubeCluster, admitted: KubeObje
   ];
 }
 
-/** Whether the workload's controller has got such pods admitted before. */
+/** Whether the workload's controller has already had pods with these IDs admitted. */
 async function runsWithSameIds(cluster: KubeCluster): Promise<boolean> {
   const [workload, pods] = await Promise.all([cluster.workload(), cluster.allPods()]);
   if (!workload || !pods.some(({ revision }) => revision === workload.updateRevision)) return false;

@@ -6,7 +6,10 @@ import type { KubePorts } from "../ports";
 import { noCertManager, outageText, ownIssuerRights, toleratedOutages } from "../sources";
 import { missingRightsProblem } from "./rights";
 
-/** What speaks against creating an issuer. `path`: where the config has its keys. `isIssued`: its CA needs no signature now. */
+/**
+ * Problems that prevent creating an issuer. `path`: its location in the config. `isIssued`: its CA does not need signing
+ * now.
+ */
 export async function ownIssuerProblems(
   { kube }: KubePorts,
   issuer: IssuerSpec,
@@ -44,7 +47,7 @@ async function missingParent(kube: KubePorts["kube"], issuer: IssuerSpec, path: 
   ];
 }
 
-/** Two stacks with the same issuer would delete each other's CA. `stack`: the one that is about to create it. */
+/** Two stacks with the same issuer would delete each other's CA. `stack`: the stack that is about to create the issuer. */
 export async function foreignIssuerProblems(
   { kube }: KubePorts,
   issuer: IssuerSpec,
@@ -88,7 +91,7 @@ export async function issuerWarnings(cluster: KubeCluster): Promise<string[]> {
   ];
 }
 
-/** Waits for the issuer of `tls.issuer`, whose objects Pulumi has applied by now. */
+/** Waits for the issuer of `tls.issuer`, whose objects Pulumi has already applied. */
 export async function awaitOwnIssuer(cluster: KubeCluster): Promise<void> {
   const issuer = ownIssuerOf(cluster.spec);
   if (!issuer || (await toleratedOutages(cluster)).length > 0) return;

@@ -6,18 +6,18 @@ import type { KubePorts, LiveWorkload, WorkloadPlace } from "../ports";
 /** The stack that claims to own a cluster. */
 export interface OwnerClaim {
   /**
-   * Owner, as in the workload's annotation: organization, project and stack for people, a space, and the id from the
-   * stack's state. Only the id counts. If a stack or project is renamed or its state is moved, the owner stays the
-   * same. Two stacks of the same name in two backends are two owners.
+   * The owner, as written in the workload's annotation: the organization, project and stack (for human readers), a space,
+   * and the id from the stack's state. Only the id is compared, so the owner stays the same if a stack or project is
+   * renamed or its state is moved. Two stacks of the same name in different backends are different owners.
    */
   owner: string;
-  /** Owner that the last update wrote. Releases without ids wrote only the stack's name. */
+  /** The owner that the last update wrote. Releases without ids wrote only the stack's name. */
   formerOwner?: string;
-  /** Present owner from which the user wants to take the cluster over: the whole text, or its id. */
+  /** The current owner from which the user wants to adopt the cluster: the whole text, or its id. */
   adopt?: string;
 }
 
-/** The workload belongs to this owner. */
+/** The workload belongs to another owner. */
 export class ForeignOwner extends Refusal {
   constructor(
     problem: CodedProblem,
@@ -33,7 +33,7 @@ const stackOf = (owner: string) => owner.split(" ")[0]!;
 export function isOurs(live: string, { owner, formerOwner }: OwnerClaim): boolean {
   const id = idOf(live);
   if (id !== undefined) return id === idOf(owner) || live === formerOwner;
-  // A release without ids has written the annotation.
+  // The annotation was written by a release without ids.
   return live === formerOwner || live === stackOf(owner);
 }
 
@@ -42,9 +42,9 @@ export function isHandedOver(live: string, { adopt }: OwnerClaim): boolean {
 }
 
 /**
- * Checks the owner before an update does anything else, so that no part of the update reaches another stack's cluster.
- * Returns the step that takes the cluster over from another stack; undefined if this stack owns it, or if it does not
- * exist yet. Throws `Refusal`.
+ * Checks the owner before an update does anything else, so that the update never touches another stack's cluster. Returns
+ * the step that adopts the cluster from another stack; undefined if this stack owns it, or if it does not exist yet.
+ * Throws `Refusal`.
  */
 export async function claimCluster(
   ports: KubePorts,
@@ -53,8 +53,8 @@ export async function claimCluster(
 ): Promise<string | undefined> {
   const live = await ports.kube.workload(place as EtcdSpec);
   const owner = live?.annotations[OWNER];
-  // If the annotation is missing, the checks of the walk explain the reason.
-  // A stack that was just destroyed may still own a workload whose pods are stopping. The walk waits until it is gone.
+  // If the annotation is missing, later checks explain why.
+  // A stack that was just destroyed may still own a workload whose pods are stopping. The update waits until it is gone.
   if (!live || isBeingDeleted(live) || owner === undefined || isOurs(owner, claim)) return undefined;
   if (!isHandedOver(owner, claim)) throw new ForeignOwner(foreign(place, claim, live, owner), owner);
   return `take ${live.kind} ${place.namespace}/${place.name} over from ${owner}`;
@@ -67,9 +67,9 @@ export function assertOwner(place: WorkloadPlace, claim: OwnerClaim, live: LiveW
 }
 
 /**
- * Throws `Refusal` if the stack is to create a namespace that exists already: it would silently take the namespace
- * over, with everything in it. A namespace that an earlier stack of this cluster created may be used again: `pulumi
- * destroy` keeps it, with the volumes.
+ * Throws `Refusal` if the stack would create a namespace that already exists, and so silently adopt it with everything in
+ * it. A namespace that an earlier stack created for this cluster may be reused, because `pulumi destroy` keeps it, with
+ * the volumes.
  */
 export async function assertOwnNamespace(ports: KubePorts, { namespace, name }: WorkloadPlace): Promise<void> {
   const live = await ports.kube.get("v1", "Namespace", undefined, namespace);
@@ -87,8 +87,8 @@ export async function assertOwnNamespace(ports: KubePorts, { namespace, name }: 
 }
 
 /**
- * Problems if this stack does not own the existing workload, or if it knows neither the cluster nor its number of
- * members.
+ * Reports problems if this stack does not own the existing workload, or if the cluster is new to the stack and its number
+ * of members differs from the config.
  */
 export function checkOwnership(
   spec: EtcdSpec,
@@ -101,7 +101,7 @@ export function checkOwnership(
   if (owner === undefined && previous) problems.push(recreatedByOthers(spec, live));
   else if (owner === undefined || !(isOurs(owner, claim) || isHandedOver(owner, claim)))
     problems.push(foreign(spec, claim, live, owner));
-  // The first update of a cluster whose data comes from elsewhere may have been interrupted.
+  // The first update of a restored or migrated cluster may have been interrupted.
   const isGrowing = mayBeRestoring(spec, live) || !isMigrated(live, spec);
   if (live.replicas !== spec.replicas && !isGrowing && !previous) {
     problems.push({
@@ -115,7 +115,7 @@ export function checkOwnership(
   return problems;
 }
 
-/** A restore begins without members, and adds one after the other. */
+/** A restore starts with no members, and adds them one at a time. */
 function mayBeRestoring(spec: EtcdSpec, { replicas }: LiveWorkload): boolean {
   return replicas === 0 || (dataSource(spec) !== undefined && replicas < spec.replicas);
 }
@@ -138,7 +138,7 @@ function foreign(
   };
 }
 
-/** As `checkOwnership`, for the present workload. Throws `Refusal`. Returns whether there is one. */
+/** Runs `checkOwnership` on the current workload, and throws `Refusal`. Returns whether a workload exists. */
 export async function refuseForeign(cluster: KubeCluster, claim: OwnerClaim, previous?: EtcdSpec): Promise<boolean> {
   const workload = await cluster.workload();
   const problems = workload ? checkOwnership(cluster.spec, claim, workload, previous) : [];

@@ -14,7 +14,7 @@ const MISSING = {
   fix: "Create it, or name one that `kubectl get placementpolicies` lists",
 };
 
-/** The node rules of the spec's policy. `none`: the workload or this Kubernetes has no policies. */
+/** The node rules of the spec's policy. `none`: the workload names no policy, or Kubernetes does not serve that kind. */
 export async function readPolicy(cluster: KubeCluster): Promise<NodeRule[] | "none" | "forbidden" | "missing"> {
   const { kube } = cluster.ports;
   const name = cluster.spec.workload.podPlacementPolicy;
@@ -25,7 +25,7 @@ export async function readPolicy(cluster: KubeCluster): Promise<NodeRule[] | "no
   return (policy.spec as { affinity?: { nodeAffinity?: NodeRule[] } } | undefined)?.affinity?.nodeAffinity ?? [];
 }
 
-/** A policy that the cluster is to get, and that the program may still create. */
+/** Reports a newly configured policy that does not exist. The program may still create it. */
 export async function missingPolicy(cluster: KubeCluster): Promise<CodedProblem[]> {
   if (skips(cluster.spec, "placementPolicy")) return [];
   if ((await readPolicy(cluster)) !== "missing" || !(await isNewPolicy(cluster))) return [];
@@ -33,7 +33,10 @@ export async function missingPolicy(cluster: KubeCluster): Promise<CodedProblem[
   return [{ code: "ETCD_PREREQUISITE_MISSING", path: PATH, rule, fix: MISSING.fix, missing: true }];
 }
 
-/** Throws `Refusal` if the update would leave a member without a pod. Faults that it does not bring about are returned as warnings. */
+/**
+ * Throws `Refusal` if the update would leave a member without a pod. Returns warnings for faults that the update does not
+ * cause.
+ */
 export async function checkPolicy(
   cluster: KubeCluster,
   plan: Pick<PolicyUse, "makesPods" | "restores">,
@@ -70,7 +73,7 @@ async function policyFaults(
   return rules.flatMap((rule) => ruleFaults(rule, use));
 }
 
-/** A member is replaced before the workload changes, so its pod is made under the policy that the update gives up. */
+/** A member is replaced before the workload changes, so its pod is created under the old policy. */
 export async function checkFormerPolicy(cluster: KubeCluster): Promise<string[]> {
   const { spec } = cluster;
   const value = spec.workload.podPlacementPolicy;

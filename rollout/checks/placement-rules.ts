@@ -19,25 +19,25 @@ export interface NodeAffinity {
   };
 }
 
-/** What an update does under a policy. */
+/** How an update uses a policy. */
 export interface PolicyUse {
   spec: EtcdSpec;
-  /** Whether the cluster has not had this policy so far. */
+  /** Whether the policy is new to the cluster. */
   isNew: boolean;
   makesPods: boolean;
   restores: boolean;
-  /** Of each member's pod. */
+  /** The node affinity of each member's pod. */
   affinities: (NodeAffinity | undefined)[];
 }
 
 export interface PolicyFault extends RuleAndFix {
-  /** Whether this update would bring it about. */
+  /** Whether this update would cause the fault. */
   refuses: boolean;
 }
 
 const SPREAD_INSTEAD = "Name a policy without nodeAffinity, such as one with zoneSpreadConstraint";
 
-/** What KubeDB's controller would make of a rule, to the members' harm. */
+/** The ways in which KubeDB's controller would harm the members by applying this rule. */
 export function ruleFaults(rule: NodeRule, use: PolicyUse): PolicyFault[] {
   const fault =
     tooFewPlaces(rule, use) ?? unreadablePods(rule, use) ?? severalDomains(rule, use) ?? movedPods(rule, use);
@@ -57,7 +57,7 @@ function tooFewPlaces(
   };
 }
 
-/** To make a pod, the controller reads the node affinity of all the others, and does not check that they have one. */
+/** To create a pod, the controller reads the node affinity of all other pods, without checking that they have one. */
 function unreadablePods(rule: NodeRule, use: PolicyUse): PolicyFault | undefined {
   const isReadable = (affinity: NodeAffinity | undefined): boolean =>
     (isRequired(rule) ? affinity?.requiredDuringSchedulingIgnoredDuringExecution : affinity) !== undefined;
@@ -69,7 +69,7 @@ function unreadablePods(rule: NodeRule, use: PolicyUse): PolicyFault | undefined
   };
 }
 
-/** Members start in parallel, so the controller finds no pod in any domain when it makes them. */
+/** Members start in parallel, so every domain is still empty when the controller creates their pods. */
 function severalDomains(rule: NodeRule, { spec, isNew, makesPods, affinities }: PolicyUse): PolicyFault | undefined {
   const { topologyKey, domains } = rule;
   if (domains.length < 2 || (placesIn(domains[0]!) ?? 0) >= spec.replicas) return undefined;
@@ -93,7 +93,7 @@ function movedPods(rule: NodeRule, { spec, isNew, affinities }: PolicyUse): Poli
   };
 }
 
-/** The controller adds the rule to the members' pods only, and a new volume is made where its first pod runs. */
+/** The controller adds the rule only to the members' pods, and a new volume is provisioned where its first pod runs. */
 function strayVolume(rule: NodeRule, { spec, restores }: PolicyUse): PolicyFault | undefined {
   if (!restores || !isRequired(rule) || staysAllowed(spec, rule)) return undefined;
   return {
@@ -103,7 +103,10 @@ function strayVolume(rule: NodeRule, { spec, restores }: PolicyUse): PolicyFault
   };
 }
 
-/** Whether a member may run wherever `pod` allows. To a required affinity, the controller adds its rules as an alternative. */
+/**
+ * Whether a member may run wherever `pod` allows. The controller adds its rules to a required affinity as an alternative
+ * term.
+ */
 function staysAllowed({ pod }: EtcdSpec, { topologyKey, domains }: NodeRule): boolean {
   const own = (pod?.affinity?.nodeAffinity as NodeAffinity | undefined)?.requiredDuringSchedulingIgnoredDuringExecution;
   return own !== undefined || (domains[0]?.values ?? []).some((value) => value === pod?.nodeSelector?.[topologyKey]);

@@ -9,10 +9,10 @@ interface Constraint {
   whenUnsatisfiable?: string;
 }
 
-/** Says if the scheduler would leave a member's next pod Pending. Only warnings, because nodes may still be added. */
+/** Warns if the scheduler would leave a member's next pod Pending. It does not refuse, because nodes may still be added. */
 export async function placementWarnings(cluster: KubeCluster, pods: LivePod[]): Promise<string[]> {
   const { pod = {} } = cluster.spec;
-  // Both bring rules of their own, which the config does not show.
+  // A custom scheduler or a RuntimeClass adds rules that the config does not show.
   if (pod.spec?.schedulerName || pod.spec?.runtimeClassName) return [];
   const all = (pod.topologySpreadConstraints ?? []) as Constraint[];
   const hard = all.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule");

@@ -14,13 +14,13 @@ export interface ObjectUse {
   /** Whether the update writes the members' template, or starts a member. */
   makesPods: boolean;
   restores: boolean;
-  /** Whether the program certainly does not create what is missing. */
+  /** Whether the program is known not to create the missing objects. */
   createsNoObjects?: boolean | undefined;
 }
 
 /**
- * Throws `Refusal` if the update would make pods that name a missing object, unless the program may still create it. An
- * object that was deleted under running members or under the schedule must not block the renewal of certificates.
+ * Throws `Refusal` if the update would create pods that reference a missing object, unless the program may still create
+ * it. An object that was deleted while running members or the CronJob reference it must not block certificate renewal.
  */
 export async function checkPodObjects(
   cluster: KubeCluster,
@@ -53,7 +53,7 @@ function withWaysOut(problem: CodedProblem): CodedProblem {
   };
 }
 
-/** The references that the CronJob has now. */
+/** The references that the live CronJob already has. */
 async function scheduledAlready(cluster: KubeCluster, references: Reference[]): Promise<Reference[]> {
   const cronJob = references.length > 0 && (await cluster.get("batch/v1", "CronJob", cluster.spec.name));
   if (!cronJob) return [];

@@ -29,11 +29,11 @@ import { jobMeshWarnings, memberMeshWarnings } from "./mesh";
 import { OPENSHIFT_ADVICE, openShiftProblems, openShiftWarnings } from "./openshift";
 import { quotaSumProblems } from "./resource-quota";
 
-/** The pods that are to come. */
+/** The pods that the update will create. */
 export interface ComingPods {
-  /** `again`: each takes the place of one that has ended. */
+  /** `again`: each new pod replaces one that has terminated. */
   members: "none" | "again" | "more";
-  /** Whether a restore runs its Jobs. Those of `backup` always come. */
+  /** Whether a restore runs its Jobs. The Jobs of `backup` are always expected. */
   restores: boolean;
   /** Whether the volume for snapshots is new. */
   backupVolume: boolean;
@@ -44,8 +44,8 @@ interface Template extends PodTemplate {
 }
 
 /**
- * The rules of ResourceQuota, LimitRange and Pod Security, which judge a pod the same whoever creates it. Other policies
- * stop only an update that would stop a member: see `findRestartProblems`.
+ * ResourceQuota, LimitRange and Pod Security treat a pod the same regardless of who creates it. Other policies only block
+ * an update that would stop a member: see `findRestartProblems`.
  */
 const CERTAIN: ApiRejection["rule"][] = ["compute-quota", "other-quota", "minimum", "limits", "pod-security"];
 
@@ -63,11 +63,11 @@ export async function tryPods(
   const ofDelay = refuseOrWarn(spec, "features", delayProblems(cluster, release));
   const ofJob = jobTemplate(cluster, coming.restores);
   const [member, job] = await Promise.all([dryRun(cluster, template), dryRun(cluster, ofJob)]);
-  // The dry run counts its pod beside the one that it replaces.
+  // In a dry run, the quota counts both the new pod and the pod that it replaces.
   const refusal = coming.members === "again" && isOverQuota(member.refusal) ? undefined : member.refusal;
   const pod = (member.pod ?? template)?.spec as PodResources | undefined;
   const isCertain = refusal && CERTAIN.includes(refusal.rule);
-  // For a restart, the skipped check has a warning of its own.
+  // For a restart, the skipped check already gives its own warning.
   const isDoubtful = refusal && !isCertain && !(coming.members === "again" && skips(spec, "admission"));
   return [
     ...ofDelay,
@@ -106,14 +106,14 @@ function jobAdvice(refusal: ApiRejection): string {
   return `Have the quota raised${refusal.rule === "compute-quota" ? ", or lower what it names in etcd:jobs.resources" : ""}`;
 }
 
-/** The pod of a member when the update has ended. */
+/** A member's pod after the update. */
 function nextMemberPod({ spec }: KubeCluster, release = SLEEPS_SINCE, workload?: LiveWorkload): PodTemplate {
   const defaults = podDefaultsFor(release);
   const { template } = renderWorkload(spec, { stage: finalStage(spec), defaults }).spec as { template: Template };
   return memberPod(spec, template, workload);
 }
 
-/** The same with what others have added to the workload's template, and what admission makes of that. */
+/** Like `nextMemberPod`, but includes what other tools and admission add to the workload's template. */
 export async function admittedMemberPod(
   cluster: KubeCluster,
   workload: LiveWorkload,
@@ -124,7 +124,7 @@ export async function admittedMemberPod(
     stage: finalStage(spec),
     defaults: podDefaultsFor(release),
   });
-  // Until the engine has taken Pulumi's fields, a dry run on the workload itself would keep those that the config removes.
+  // Until the engine owns Pulumi's fields, a dry run on the real workload would keep the fields that the config removes.
   const name = sharedManagers(workload.object) ? `${spec.name}-dry-run` : spec.name;
   const admitted = await cluster.ports.kube
     .apply({ ...wanted, metadata: { ...wanted.metadata, name } }, { dryRun: true })
@@ -148,6 +148,6 @@ function jobTemplate({ spec }: KubeCluster, restores: boolean): Template | undef
 
 async function dryRun(cluster: KubeCluster, template: PodTemplate | undefined): Promise<Answer> {
   const answer = template ? await dryRunPod(cluster, template) : {};
-  // The program may create it in the same update.
+  // The program may create the missing object in the same update.
   return answer.refusal?.rule === "missing-object" ? {} : answer;
 }

@@ -25,9 +25,12 @@ export function predictTrustExpiry(
   return stays ? new Date(present).toISOString() : undefined;
 }
 
-/** What a new certificate will last at least, judging by another of its issuer, which may grant less than it is asked for. */
+/**
+ * The minimum lifetime of a new certificate, judged by another one from the same issuer, which may grant less than
+ * requested.
+ */
 function shortestTerms(spec: EtcdSpec, alias: LeafAlias, terms: LeafTerm[], now: number): LeafTerm[] | undefined {
-  // Pods that no update restarts keep a certificate whose end can then only be estimated.
+  // Pods that no update restarts keep their certificate, whose expiry could then only be estimated.
   if (terms.some((term) => term.alias === alias && term.loaded?.isUndeclared)) return undefined;
   const leaf = certificateOf(spec.tls, alias)!;
   const model = terms.find((term) => {

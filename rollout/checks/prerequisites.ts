@@ -9,13 +9,13 @@ import { checkRights } from "./rights";
 import { checkBackupPlace } from "./snapshot-place";
 
 /**
- * Checks whether the Kubernetes cluster can run the spec: it answers, the user has the rights, the API server knows the
- * workload's kind, and the source of certificates is usable. Returns all problems.
+ * Checks whether the Kubernetes cluster can run the spec: it answers, the user has the permissions, the API server knows
+ * the workload's kind, and the certificate source is usable. Returns all problems.
  */
 export async function checkPrerequisites(cluster: KubeCluster, previous?: EtcdSpec): Promise<CodedProblem[]> {
   const { spec } = cluster;
   await cluster.ports.kube.ping();
-  // Removing TLS, or changing the source of certificates, also needs the rights for the old objects.
+  // Removing TLS or changing the certificate source also requires permissions for the old objects.
   const rights = await checkRights(cluster, previous?.tls);
   if (rights.length > 0) return rights;
   return [
@@ -27,8 +27,8 @@ export async function checkPrerequisites(cluster: KubeCluster, previous?: EtcdSp
 }
 
 /**
- * The prerequisites that do not exist yet, if there are no other problems. A program that creates its hosts, its issuer,
- * its Secrets or cert-manager has not created them at the time of the preview.
+ * The prerequisites that do not exist yet, if there are no other problems. If a program creates its own hosts, issuer,
+ * Secrets or cert-manager, they do not exist during the preview.
  */
 export async function missingPrerequisites(cluster: Cluster): Promise<CodedProblem[]> {
   if (!isOnKubernetes(cluster)) return unreadyHosts(cluster);
@@ -38,12 +38,12 @@ export async function missingPrerequisites(cluster: Cluster): Promise<CodedProbl
     : [];
 }
 
-/** Whether the problem is a missing object without which the steps for the members can be planned all the same. */
+/** Whether the problem is a missing object that is not needed to plan the members' steps. */
 export function isNeededLater({ path, missing }: CodedProblem, { backup }: EtcdSpec): boolean {
   return missing === true && /^etcd:(monitoring|backup)\./.test(path) && !backup?.restore;
 }
 
-/** The further objects that the config names, and that a plan must read. */
+/** Other missing objects that the config names and that planning must read. */
 async function missingObjects(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { auth, tls, namespace } = cluster.spec;
   const named = (tls?.trustedCAs ?? []).flatMap((ca, index) => {
@@ -69,7 +69,7 @@ async function missingObjects(cluster: KubeCluster): Promise<CodedProblem[]> {
     }));
 }
 
-/** A new host has neither its SSH server nor its etcd binary before its first start has ended. */
+/** A new host has no SSH server or etcd binary until its first boot has finished. */
 async function unreadyHosts({ platform }: Cluster): Promise<CodedProblem[]> {
   try {
     await platform.members.ping();

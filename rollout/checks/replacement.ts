@@ -16,9 +16,9 @@ export const FIXED_FIELDS = [
 ] as const;
 
 /**
- * The last check before Pulumi applies the workload: it must not be replaced, for any reason. Changes of the config are
- * refused earlier, in `config/change/refusals.ts`. Another reason is a version of this package that renders the
- * workload differently.
+ * The last check before Pulumi applies the workload, which must never be replaced. `config/change/refusals.ts` has
+ * already refused config changes that would replace it. Another possible cause is a version of this package that renders
+ * the workload differently.
  */
 export function checkReplacement(
   { tls: _, ...spec }: EtcdSpec,
@@ -26,7 +26,8 @@ export function checkReplacement(
   previous: EtcdSpec | undefined,
 ): CodedProblem[] {
   const present = withTemplateStorage(spec, live);
-  // Pulumi keeps the volumes with which it has created the workload. Without that state, it would apply those of the spec.
+  // Pulumi keeps the volume claim template with which it created the workload. Without that state, it would apply the
+  // spec's.
   const other = previous ? undefined : otherStorage(spec, live, present.storage);
   if (other) return [other];
   // None of these fields depends on the stage. The plain stage needs no certificates.

@@ -4,8 +4,8 @@ import { claimNames } from "../data";
 import { amount, type PodResources, ROUNDING, readQuotas, shownAmount, sum, usage } from "../scheduling";
 
 /**
- * The problems that all members and their volumes together exceed a ResourceQuota, which a dry run of one pod does not show.
- * `pod`: that of a member from now on; absent if none gets a new one. Quotas with scopes are left out.
+ * Reports if all members and their volumes together exceed a ResourceQuota, which a dry run of one pod does not show.
+ * `pod`: a member's next pod; undefined if no member gets a new pod. Quotas with scopes are ignored.
  */
 export async function quotaSumProblems(cluster: KubeCluster, pod: PodResources | undefined): Promise<CodedProblem[]> {
   const { spec } = cluster;
@@ -14,7 +14,7 @@ export async function quotaSumProblems(cluster: KubeCluster, pod: PodResources |
   const quotas = all.filter((quota) => !quota.spec?.scopes?.length && !quota.spec?.scopeSelector);
   if (quotas.length === 0) return [];
   const [present, sizes] = await Promise.all([presentPods(cluster), missingClaims(cluster)]);
-  // Members that are to leave are restarted first.
+  // Members that will be removed are restarted first, so they count too.
   const members = Math.max(spec.replicas, present.length);
   const forPods = (key: string): number =>
     pod ? members * usage(pod, key) - sum(present.map((each) => usage(each, key))) : 0;
@@ -48,7 +48,7 @@ async function presentPods(cluster: KubeCluster): Promise<PodResources[]> {
   return pods.flatMap((pod) => (pod ? [pod.spec as PodResources] : []));
 }
 
-/** The sizes of the PersistentVolumeClaims that are still to be made. */
+/** The sizes of the PVCs that have yet to be created. */
 async function missingClaims(cluster: KubeCluster): Promise<string[]> {
   const { spec } = cluster;
   const wanted = claimNames(spec).map((name) => ({ name, size: spec.storage.size }));

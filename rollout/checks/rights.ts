@@ -5,7 +5,7 @@ import { classProblems } from "../data";
 import type { KubePorts, Right } from "../ports";
 import { OBJECT, sourceOf } from "../sources";
 
-/** Manifest with all rights, as a Role and a ClusterRole. */
+/** The manifest that grants all permissions, as a Role and a ClusterRole. */
 export const MANIFEST = "stacks/rbac.yaml";
 
 const WORKLOAD = {
@@ -13,7 +13,7 @@ const WORKLOAD = {
   PetSet: { group: "apps.k8s.appscode.com", resource: "petsets" },
 } as const;
 
-/** All rights in Kubernetes that the engine and Pulumi's own resources need for a spec. */
+/** All Kubernetes permissions that the engine and Pulumi's own resources need for a spec. */
 export function neededRights(spec: EtcdSpec): Right[] {
   const { namespace, workload, auth, networkPolicy, monitoring, backup, rollout } = spec;
   const restores = dataSource(spec) !== undefined;
@@ -49,8 +49,8 @@ export function neededRights(spec: EtcdSpec): Right[] {
 }
 
 /**
- * One problem that names all missing rights, so that an update does not fail half-way. `former`: TLS settings that the
- * cluster had before; their objects are deleted at the end.
+ * Reports all missing permissions in one problem, so that an update does not fail half-way. `former`: the cluster's
+ * previous TLS settings, whose objects are deleted at the end.
  */
 export async function checkRights({ ports, spec }: KubeCluster, former?: TlsSpec): Promise<CodedProblem[]> {
   const needed = [
@@ -63,12 +63,12 @@ export async function checkRights({ ports, spec }: KubeCluster, former?: TlsSpec
 }
 
 /**
- * Whether the account may read the members' pods, and may change nothing of a cluster. One that may change some things is meant
- * to update it, so its preview names the rights that it lacks.
+ * Whether the account can read the members' pods but cannot change anything in a cluster. An account with some write
+ * permissions is meant to run updates, so its preview lists the permissions that it lacks.
  */
 export async function mayOnlyRead({ kube }: Pick<KubePorts, "kube">, namespace: string): Promise<boolean> {
   const right = (verb: string, resource: string, group = ""): Right => ({ group, resource, verb, namespace });
-  // One question settles it for most accounts.
+  // One request is enough to decide for most accounts.
   if ((await kube.missingRights([right("patch", "services")])).length === 0) return false;
   const writes = [
     ...Object.values(WORKLOAD).map(({ group, resource }) => right("patch", resource, group)),
@@ -90,12 +90,12 @@ export function missingRightsProblem(namespace: string, missing: Right[]): Coded
   };
 }
 
-/** As `checkRights`. Throws `Refusal`. */
+/** Like `checkRights`, but throws `Refusal`. */
 export async function assertPermissions(cluster: KubeCluster): Promise<void> {
   refuse(await checkRights(cluster));
 }
 
-/** Lists rights, with the verbs of one resource together: `create pods/eviction; get, delete secrets`. */
+/** Lists permissions, grouped by resource: `create pods/eviction; get, delete secrets`. */
 function describe(rights: Right[]): string {
   const nameOf = ({ group, resource, namespace }: Right) => {
     const [plural, subresource] = resource.split("/");
@@ -116,7 +116,7 @@ export function volumeRightsProblems(cluster: KubeCluster, verbs: string[]): Pro
   return verbProblems(cluster, "persistentvolumeclaims", verbs);
 }
 
-/** What keeps the update from making volumes of another StorageClass itself. */
+/** Problems that prevent the update from creating volumes of another StorageClass itself. */
 export async function otherClassProblems(cluster: KubeCluster): Promise<CodedProblem[]> {
   const rights = await volumeRightsProblems(cluster, ["create", "delete"]);
   return rights.length > 0 ? rights : classProblems(cluster);

@@ -11,7 +11,7 @@ import {
 import { type KubeObject, RCLONE_CONF } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 
-/** Without them, no snapshot would ever succeed: the existing volume, or what rclone needs. */
+/** Checks the existing volume or the objects that rclone needs, without which no snapshot would ever succeed. */
 export async function checkBackupPlace(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { backup } = cluster.spec;
   if (!backup?.volume || !("claim" in backup.volume)) return storageProblems(cluster, "backup", backup ?? {});
@@ -23,7 +23,7 @@ export async function checkBackupPlace(cluster: KubeCluster): Promise<CodedProbl
   });
 }
 
-/** The same for the snapshots of another cluster. They are needed only until the restore is done. */
+/** The same check for another cluster's snapshots, which are needed only until the restore is done. */
 export async function checkRestoreSource(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { claim, ...place } = cluster.spec.backup?.restore?.from ?? {};
   const key = "backup.restore.from";
@@ -65,7 +65,7 @@ async function bucketProblems(
   });
 }
 
-/** Messages name the remotes of the file, and nothing else of it. */
+/** Messages quote only the names of the file's remotes, never its other content. */
 function remoteProblems(
   cluster: KubeCluster,
   key: string,
@@ -116,7 +116,7 @@ function caProblems(cluster: KubeCluster, section: string, { configMap, secret }
     }
     const pem = orFault(() => readCas(file));
     if (typeof pem !== "string") return wrong(`this key of ${kind} ${name} ${pem.rule}`, pem.fix);
-    // The pod reads the file itself.
+    // The pod reads the file as it is, so it must be plain PEM.
     if (/-----BEGIN CERTIFICATE-----[ \r]*\n/.test(file.toString("latin1"))) return [];
     return wrong(
       `this key of ${kind} ${name} is not PEM in UTF-8`,
@@ -132,7 +132,7 @@ function fileOf({ kind, data, binaryData }: KubeObject, key: string): Buffer | u
   return binary === undefined ? undefined : Buffer.from(binary, "base64");
 }
 
-/** The problem that an object is missing, or those of its content. */
+/** Reports a missing object, or the problems with its content. */
 async function objectProblems(
   cluster: KubeCluster,
   kind: string,

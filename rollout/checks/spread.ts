@@ -5,15 +5,15 @@ import { mayReadNodes, takesMembers, UNREAD } from "../scheduling";
 
 const ZONE = "topology.kubernetes.io/zone";
 
-/** A node or a zone whose failure would end the quorum. */
+/** A node or zone whose failure would lose the quorum. */
 interface FailureDomain {
   place: string;
   members: string[];
-  /** How many members each place has. */
+  /** The number of members on each node or in each zone. */
   counts: Map<string, number>;
 }
 
-/** Says if a majority of the members shares a node or a zone, although another one has room for one of them. */
+/** Notes if a majority of the members shares a node or zone, although another one could take one of them. */
 export async function spreadNotes(cluster: KubeCluster, pods: LivePod[]): Promise<string[]> {
   // A note is not worth a failed preview.
   return (await findNotes(cluster, pods).catch(tolerate(...UNREAD))) ?? [];
@@ -55,7 +55,7 @@ async function noteOf(
   const placeOf = (node: KubeObject): string | undefined => (kind === "zone" ? zoneOf(node) : node.metadata.name);
   const hasRoom = (node: KubeObject): boolean =>
     ![undefined, ...full].includes(placeOf(node)) && takesMembers(node, spec.pod);
-  // Every preview asks, and the list can be long: the API server filters it, and one node is enough.
+  // This runs in every preview, and the list can be long, so let the API server filter it, and stop at the first match.
   const labels = [
     ...Object.entries(spec.pod?.nodeSelector ?? {}).map(([key, value]) => `${key}=${value}`),
     ...(kind === "zone" ? [ZONE, `${ZONE} notin (${full.join()})`] : []),

@@ -21,7 +21,8 @@ export async function findTraces(cluster: KubeCluster): Promise<Traces> {
 }
 
 /**
- * The problem if the stack's state has a cluster, but none of its objects exist: usually the wrong Kubernetes cluster.
+ * Reports a problem if the stack's state has a cluster but none of its objects exist, which usually means the wrong
+ * context.
  */
 export function wrongContextProblem(spec: EtcdSpec, { services, volumes }: Traces): CodedProblem[] {
   if (services || volumes) return [];
@@ -50,7 +51,10 @@ export async function isGone(cluster: KubeCluster): Promise<boolean> {
   return wrongContextProblem(cluster.spec, await findTraces(cluster)).length > 0;
 }
 
-/** For a cluster that the state has. It comes first, because in the wrong context every other check advises creating things. */
+/**
+ * Checks a cluster that is in the state. It runs first, because in the wrong context every other check advises creating
+ * things.
+ */
 export async function assertCorrectContext(cluster: KubeCluster): Promise<void> {
   const gone = await isGone(cluster).catch(tolerate("forbidden"));
   refuse(gone ? wrongContextProblem(cluster.spec, { services: false, volumes: false }) : []);

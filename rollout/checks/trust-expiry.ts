@@ -1,6 +1,6 @@
 import { type LeafAlias, leafPath } from "../../config";
 
-/** The CA that will sign the next leaf. Times are milliseconds since 1970. */
+/** The CA that will sign the next certificate. Times are milliseconds since 1970. */
 export interface CaTerm {
   /** Its issuer, such as `Issuer data/internal-ca`. */
   label: string;
@@ -12,32 +12,35 @@ export interface CaTerm {
    * trust the new certificate.
    */
   exchangedFrom?: number;
-  /** When cert-manager renews the CA, and whether with another key; absent if no such renewal is known. */
+  /** When cert-manager renews the CA, and whether with a new key; absent if no such renewal is known. */
   renewal?: { at: number; rekeys: boolean };
 }
 
-/** A leaf that members or clients show, and its future without an update. Times are milliseconds since 1970. */
+/**
+ * A certificate that members or clients present, and what happens to it without an update. Times are milliseconds since
+ * 1970.
+ */
 export interface LeafTerm {
   alias: LeafAlias;
   begins?: number;
   ends: number;
-  /** Of a copy of `tls.secrets`: whether nobody has renewed it since the copy was made. */
+  /** For a copy of `tls.secrets`: whether it has not been renewed since the copy was created. */
   isFirst?: boolean;
-  /** When the first CA certificate of its chain expires; absent if the leaf chains to no CA of the trust bundle. */
+  /** When the first CA certificate in its chain expires; absent if it does not chain to a CA in the trust bundle. */
   caEnds?: number;
-  /** That certificate, if it comes with the leaf and is not in the trust bundle. `fix`: how it gets replaced. */
+  /** That CA certificate, if it comes with the chain and is not in the trust bundle. `fix`: how to replace it. */
   intermediate?: { subject: string; fix: string };
-  /** cert-manager's next renewal, and the time between two renewals; absent if only an update renews the leaf. */
+  /** cert-manager's next renewal, and the time between renewals; absent if only an update renews the certificate. */
   renewal?: { at: number; everyMs: number; by: CaTerm };
-  /** If it is the copy in the memory of an application. */
+  /** Present if this is the copy that an application has loaded into memory. */
   loaded?: Loaded;
-  /** Whether it is the server certificate of the old CA, during a pause. */
+  /** Whether it is the old CA's server certificate, kept during a paused CA rotation. */
   isHeld?: boolean;
 }
 
 interface Loaded {
   by: string;
-  /** When a restart will bring a newer certificate, if not now. */
+  /** The time from which a restart loads a newer certificate; undefined if it would already. */
   from: number | undefined;
   /** Why no update can restart it. */
   stuck?: string;
@@ -58,8 +61,9 @@ export interface TrustExpiry {
 }
 
 /**
- * The earliest event that ends the trust between members and clients if no update runs: a leaf or its CA expires, or
- * cert-manager renews a leaf with a CA that members do not trust. `undefined` if there is no such event.
+ * The earliest event that breaks the trust between members and clients if no update runs: a certificate or its CA
+ * expires, or cert-manager renews a certificate with a CA that members do not trust. `undefined` if there is no such
+ * event.
  */
 export function holdsUntil(leaves: LeafTerm[]): TrustExpiry | undefined {
   return leaves.flatMap(expiriesOf).sort((a, b) => a.at - b.at)[0];
@@ -97,8 +101,8 @@ const FAR_MS = 180 * DAY_MS;
 export const TOO_SHORT_MS = DAY_MS;
 
 /**
- * The note of a preview. `urgent`: an update is needed within two weeks. For short-lived leaves, it is a third of the
- * time between renewals. `needsMore`: an update alone does not help.
+ * The note for a preview. `urgent`: an update is needed within two weeks or, for short-lived certificates, within a third
+ * of the time between renewals. `needsMore`: an update alone does not help.
  */
 export function trustExpiryNote(
   leaves: LeafTerm[],
@@ -135,7 +139,7 @@ function undeclaredText({ alias, ends }: LeafTerm, { by, from = 0 }: Loaded, now
   return `the certificate that ${by} has loaded ${fate} on ${moment(ends)}, and no update restarts it. Restart it ${when}, or give etcd:${leafPath(alias)} \`restart\` or \`reloads\`. See docs/clients.md#renewed-certificates`;
 }
 
-/** The terms, if updates copy the files of these certificates to their applications. */
+/** Adjusts the terms for certificates whose files are copied to their applications by every update. */
 export function withCopies(leaves: LeafTerm[], copied: LeafAlias[] = []): LeafTerm[] {
   return leaves.map((term) => {
     const { alias, loaded } = term;
@@ -154,7 +158,7 @@ export function formerCertificateNotes(leaves: LeafTerm[], now: number): string[
   );
 }
 
-/** Takes the place of `trustExpiryNote` while an issuer is down: the renewals that it counts on do not come. */
+/** Replaces `trustExpiryNote` while an issuer is down, because the renewals that it assumes will not happen. */
 export function unrenewedNote(leaves: LeafTerm[]): string | undefined {
   const [first] = leaves.filter(({ loaded }) => !loaded).sort((a, b) => a.ends - b.ends);
   return (
@@ -190,10 +194,10 @@ function advice({ cause, at, from = 0 }: TrustExpiry, now: number, tooShort: boo
   return "Run an update before that";
 }
 
-/** One line for each leaf and each CA, for the stack's outputs. */
+/** One line for each certificate and each CA, for the stack's outputs. */
 export function trustLines(leaves: LeafTerm[]): string[] {
   const cas = new Map(leaves.flatMap(({ renewal }) => (renewal ? [[renewal.by.label, renewal.by]] : [])));
-  // These would repeat the line of their certificate.
+  // Leave out entries that would only repeat their certificate's line.
   const listed = leaves.filter(({ loaded }) => !loaded?.isElsewhere);
   return [...listed.map(leafLine), ...[...cas.values()].map(caLine)];
 }

@@ -31,7 +31,7 @@ import { type CaTerm, holdsUntil, type LeafTerm, trustLines } from "./trust-expi
 export interface TrustOutputs {
   /** RFC 3339, in UTC; empty without TLS. */
   trustHoldsUntil: string;
-  /** One line for each leaf and each CA: when it expires, and who renews it when. Empty without TLS. */
+  /** One line for each certificate and each CA: when it expires, and who renews it when. Empty without TLS. */
   trust: string[];
 }
 
@@ -57,7 +57,7 @@ export async function readableLifetimes(cluster: KubeCluster): Promise<LeafTerm[
   return (await readCertificateLifetimes(cluster).catch(tolerate("forbidden", "invalid"))) ?? [];
 }
 
-/** Reads the terms of every leaf, its present CA, and the CA that will sign the next leaf. */
+/** Reads the lifetime of every certificate, its current CA, and the CA that will sign its replacement. */
 export async function readCertificateLifetimes(cluster: KubeCluster): Promise<LeafTerm[]> {
   const { spec } = cluster;
   const bundle = (await readBundle(cluster)) ?? "";
@@ -94,7 +94,7 @@ export async function readCertificateLifetimes(cluster: KubeCluster): Promise<Le
   return [...terms, ...loaded, ...undeclared];
 }
 
-/** cert-manager does not renew the server certificate that members keep during a pause. */
+/** cert-manager does not renew the server certificate that members keep during a paused CA rotation. */
 function heldLeaves(spec: EtcdSpec): LeafSpec[] {
   if (!spec.tls?.pauseCAChange) return [];
   return [{ ...certificateOf(spec.tls, "server")!, secretName: heldSecretName(spec), issuerRef: undefined }];
@@ -180,7 +180,7 @@ function exchangeOf(anchor: string, bundle: string, now: number): number | undef
 
 /**
  * When cert-manager renews the issuer's CA. `anchor`: the CA certificate that members trust for this issuer. If the
- * issuer signs with an intermediate below it, that may change its key without consequences.
+ * issuer signs with an intermediate below the anchor, a new key for that intermediate is harmless.
  */
 async function caRenewal(
   ports: KubePorts,
@@ -196,7 +196,7 @@ async function caRenewal(
     .get(CERT_MANAGER, "Certificate", home.namespace, name)
     .catch((error) => expected(error, "forbidden"));
   if (certificate instanceof Failure) {
-    // Without the right to read the Certificate, cert-manager's defaults are assumed.
+    // Without permission to read the Certificate, assume cert-manager's defaults.
     return ca && { at: twoThirds(ca), rekeys: isAnchor };
   }
   const at = renewalTime(certificate);

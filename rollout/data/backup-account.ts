@@ -2,18 +2,18 @@ import { accountOf, dropsAccount, type KubeObject, renderBackup, withResets } fr
 import type { KubeCluster } from "../cluster";
 import { tolerate } from "../ports";
 
-// Pulumi cannot remove the account of a CronJob: that takes empty fields, which its provider drops.
+// Pulumi cannot remove a CronJob's ServiceAccount, because that requires empty fields, which its provider drops.
 
 const ACCOUNT_MANAGER = "pulumi-etcd-account";
 
-/** What to apply if the CronJob has an account that the config does not name. */
+/** The object to apply if the CronJob has a ServiceAccount that the config does not name. */
 async function findReset(cluster: KubeCluster): Promise<KubeObject | undefined> {
   const { backup, name, namespace } = cluster.spec;
   const live = backup && (await cluster.get("batch/v1", "CronJob", name).catch(tolerate("forbidden", "not-found")));
   if (!live || !accountOf(live) || !dropsAccount(renderBackup(cluster.spec)[0]!, live)) return undefined;
   const spec = { jobTemplate: { spec: { template: {} } } };
   const reset = withResets({ apiVersion: "batch/v1", kind: "CronJob", metadata: { name, namespace }, spec }, live);
-  // An admission policy may set the account.
+  // Try a dry run first, because an admission policy may set the ServiceAccount.
   const options = { fieldManager: ACCOUNT_MANAGER, dryRun: true };
   const tried = await cluster.ports.kube.apply(reset, options).catch(tolerate("invalid", "forbidden"));
   return tried && !accountOf(tried) ? reset : undefined;
@@ -28,6 +28,6 @@ export async function removeBackupAccount(cluster: KubeCluster): Promise<void> {
   const reset = await findReset(cluster);
   if (!reset) return;
   const { spec: _, ...nothing } = reset;
-  // The second gives the fields up, so that Pulumi can set them again.
+  // The second apply releases the fields, so that Pulumi can set them again.
   for (const object of [reset, nothing]) await cluster.ports.kube.apply(object, { fieldManager: ACCOUNT_MANAGER });
 }

@@ -7,16 +7,16 @@ import { deleteData } from "./deletion";
 
 const KIND = "PersistentVolumeClaim";
 
-/** No pod can use a claim without a volume, so nothing holds it for long. */
+/** No pod can use an unbound PVC, so nothing delays its deletion for long. */
 const DELETION_MS = 60_000;
 
-/** The claim for snapshots that the cluster creates; undefined if the config has none, or names an existing one. */
+/** The snapshot PVC that the cluster creates; undefined if the config has none, or names an existing one. */
 export function ownBackupVolume(spec: EtcdSpec | undefined): { size: string; class?: string | undefined } | undefined {
   const volume = spec?.backup?.volume;
   return volume && "size" in volume ? volume : undefined;
 }
 
-/** Whether the claim for snapshots has never had a volume, and was created with another StorageClass than the config's. */
+/** Whether the snapshot PVC has never been bound, and was created with a different StorageClass from the config's. */
 export async function mustRemakeBackupClaim(cluster: KubeCluster): Promise<boolean> {
   const volume = ownBackupVolume(cluster.spec);
   const claim = volume && (await readBackupClaim(cluster));
@@ -32,7 +32,7 @@ function readBackupClaim(cluster: KubeCluster): Promise<(KubeObject & Pvc) | und
   return cluster.get("v1", KIND, backupClaimName(cluster.spec));
 }
 
-/** Pulumi never deletes this claim, so it could not replace it. */
+/** Pulumi never deletes this PVC, so it cannot replace it. */
 export function deleteUnusedBackupClaim(ports: KubePorts, place: Named): Promise<void> {
   const { kube, clock } = ports;
   const name = backupClaimName(place as EtcdSpec);
@@ -47,7 +47,10 @@ export function deleteUnusedBackupClaim(ports: KubePorts, place: Named): Promise
   });
 }
 
-/** The last config, without a StorageClass for snapshots that never gave a volume. `isRemade`: whether this update has found that. */
+/**
+ * The previous config, without a snapshot StorageClass that never provisioned a volume. `isRemade`: whether this update
+ * has detected that case.
+ */
 export async function withLiveBackupClaim(
   cluster: KubeCluster,
   previous: EtcdSpec | undefined,
@@ -56,7 +59,7 @@ export async function withLiveBackupClaim(
   const [before, volume] = [ownBackupVolume(previous), ownBackupVolume(cluster.spec)];
   if (!before || !volume || before.class === volume.class) return previous;
   const claim = await readBackupClaim(cluster);
-  // An interrupted update may have made it again.
+  // An interrupted update may have recreated the PVC.
   const isNew =
     !claim || (isUnbound(claim) && claim.spec?.storageClassName !== before.class && before.class !== undefined);
   if (!isRemade && !isNew) return previous;

@@ -13,10 +13,10 @@ import { type Member, tolerate } from "../ports";
 import { holdsCluster } from "./volumes";
 
 /**
- * The settings with which a member without data starts are in a ConfigMap, which every member reads when it starts. The
- * ConfigMap is open until the cluster exists, and closed afterwards. If it is closed, a member without data exits and
- * says why. It can neither form a new cluster nor take its old place with an empty log. See docs/adr/0012.
- * Each host has settings of its own: see rollout/hosts.
+ * The bootstrap settings for a member without data are in a ConfigMap, which every member reads when it starts. The
+ * ConfigMap is "open" until the cluster has formed, and "closed" afterwards. While it is closed, a member without data
+ * exits and says why: it can neither form a new cluster nor rejoin as its old self with an empty log. See docs/adr/0012.
+ * Each host has its own settings: see rollout/hosts.
  */
 
 async function read({ ports, spec }: KubeCluster): Promise<Partial<Bootstrap> | undefined> {
@@ -35,18 +35,18 @@ function same(live: Partial<Bootstrap> | undefined, wanted: Bootstrap): boolean 
 }
 
 /**
- * Runs before the workload is created. The ConfigMap is open, unless the cluster exists already. `isKnown`: whether the
- * stack's state has it.
+ * Runs before the workload is created. Opens the ConfigMap, unless the cluster already exists. `isKnown`: whether the
+ * cluster is in the stack's state.
  */
 export async function beginBootstrap(cluster: KubeCluster, isKnown = false): Promise<void> {
   const { spec } = cluster;
-  // The settings of a deleted workload tell which member was still joining.
+  // Keep the settings of a deleted workload, because they show which member was still joining.
   if (await holdsCluster(cluster)) await keepClosed(cluster);
   else if (!isKnown || !isForNewMember(await read(cluster)))
     await write(cluster, openBootstrap(spec, finalStage(spec).peer));
 }
 
-/** The problem that a cluster of the stack's state has lost its workload and all data, and would begin empty. */
+/** Reports a problem if a cluster in the stack's state has lost its workload and all its data, and would start empty. */
 export async function lostClusterProblems(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { spec } = cluster;
   if (!isForNewMember(await read(cluster)) || (await holdsCluster(cluster))) return [];
@@ -57,8 +57,8 @@ export async function lostClusterProblems(cluster: KubeCluster): Promise<CodedPr
 
 /**
  * Runs before members are restarted, and before the engine waits for them. Settings that somebody wrote to replace a
- * member stay until that member has started. Then the ConfigMap is closed, because these settings would admit other
- * members without data, too. `peer`: the stage on which members start now.
+ * member are kept until that member has started. Then the ConfigMap is closed, because those settings would also admit
+ * other members without data. `peer`: the stage on which members currently start.
  */
 export async function guardBootstrap(cluster: Cluster, peer: PlaneStage): Promise<void> {
   if (!isOnKubernetes(cluster)) return;
@@ -73,7 +73,7 @@ export async function guardBootstrap(cluster: Cluster, peer: PlaneStage): Promis
   if (!same(live, wanted)) await write(cluster, wanted);
 }
 
-/** Members that do not answer may still have data. One whose process runs has some. */
+/** Members that do not answer may still have data. A member whose process runs always has some. */
 async function mayHaveData(cluster: KubeCluster): Promise<boolean> {
   const pods = (await cluster.pods()).filter(({ terminating }) => !terminating);
   const answers = await Promise.all(pods.map((pod) => cluster.identity(pod).catch(tolerate("no-answer"))));
@@ -88,7 +88,7 @@ async function haveAllStarted(cluster: KubeCluster): Promise<boolean | undefined
   const members = await cluster.members(await cluster.pods()).catch(tolerate("no-answer"));
   if (!members) return undefined;
   const isLast = (member: Member) => ordinalOf(cluster.spec, member) === cluster.spec.replicas - 1;
-  // Closed settings would turn a member that is joining into a learner for good.
+  // Closing the settings while a member is joining would leave it a learner forever.
   if (members.some((member) => member.isLearner && isLast(member))) return false;
   const started = members.filter(({ clientUrls }) => clientUrls.length > 0);
   return started.length >= cluster.spec.replicas && started.length === members.length;
@@ -98,15 +98,15 @@ function isForNewMember(live: Partial<Bootstrap> | undefined): boolean {
   return live?.ETCD_INITIAL_CLUSTER !== undefined && live.ETCD_INITIAL_CLUSTER_STATE === "existing";
 }
 
-/** As `guardBootstrap`, if the cluster is known to exist. */
+/** Like `guardBootstrap`, for a cluster that is known to exist. */
 export async function keepClosed(cluster: Cluster): Promise<void> {
   if (isOnKubernetes(cluster) && !isForNewMember(await read(cluster)))
     await write(cluster, closedBootstrap(cluster.spec));
 }
 
 /**
- * Lets one new member join, and no other member without data. `members`: the member list with the new member. Returns
- * whether the settings were others before.
+ * Lets one new member join, but no other member without data. `members`: the member list, including the new member.
+ * Returns whether the settings changed.
  */
 export async function admitMember(cluster: KubeCluster, ordinal: number, members: Member[]): Promise<boolean> {
   const wanted = joiningBootstrap(cluster.spec, ordinal, members);
@@ -115,7 +115,7 @@ export async function admitMember(cluster: KubeCluster, ordinal: number, members
   return true;
 }
 
-/** Closes the ConfigMap. Runs when every member was seen running. */
+/** Closes the ConfigMap. Called once every member has been seen running. */
 export async function closeBootstrap(cluster: KubeCluster): Promise<void> {
   const closed = closedBootstrap(cluster.spec);
   if (!same(await read(cluster), closed)) await write(cluster, closed);
@@ -135,8 +135,8 @@ export async function bootstrapDrift(cluster: KubeCluster): Promise<string[]> {
 }
 
 /**
- * Deletes the ConfigMap and the Lease of a deleted cluster. As long as the workload exists (Pulumi may only be
- * replacing the Rollout resource), both stay: members cannot start without the ConfigMap, and another walk may hold the
+ * Deletes the ConfigMap and the Lease of a deleted cluster. Both are kept while the workload exists (Pulumi may only be
+ * replacing the Rollout resource), because members cannot start without the ConfigMap, and another update may hold the
  * Lease.
  */
 export async function forgetCluster(cluster: KubeCluster): Promise<void> {
@@ -148,7 +148,7 @@ export async function forgetCluster(cluster: KubeCluster): Promise<void> {
   if (spec.backup || spec.rollout.recover !== undefined) await deleteJobs(cluster);
 }
 
-/** The pods of an update's Jobs would keep their volumes for hours. Who may not delete Jobs has made none. */
+/** The pods of an update's Jobs would hold their volumes for hours. A user who may not delete Jobs has not created any. */
 async function deleteJobs({ ports: { kube }, spec }: KubeCluster): Promise<void> {
   const { namespace } = spec;
   if ((await kube.missingRights([{ group: "batch", resource: "jobs", verb: "delete", namespace }])).length > 0) return;

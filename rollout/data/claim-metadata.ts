@@ -2,12 +2,12 @@ import { mergedMetadata } from "../../config";
 import type { KubeCluster } from "../cluster";
 import { claimName, readClaim } from "./claim";
 
-/** The claims outlive the workload, and no Pulumi resource manages them. */
+/** The PVCs outlive the workload, and no Pulumi resource manages them. */
 const VOLUME_MANAGER = "pulumi-etcd-volumes";
 
 /**
- * Writes labels and annotations of the config, and `marks`, the annotations of the update itself. All have one field manager,
- * so that the API server removes what is no longer there.
+ * Writes the config's labels and annotations, plus `marks`, the update's own annotations. They share one field manager,
+ * so that the API server removes any that are left out.
  */
 export async function writeClaimMetadata(
   { ports, spec }: KubeCluster,
@@ -27,7 +27,7 @@ export async function writeClaimMetadata(
   );
 }
 
-/** The members' PersistentVolumeClaims that lack labels or annotations of the config, one line each. */
+/** The members' PVCs that lack labels or annotations from the config, one line each. */
 export async function claimDrift(cluster: KubeCluster): Promise<string[]> {
   const { spec } = cluster;
   if (!spec.claims) return [];

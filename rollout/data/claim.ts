@@ -18,7 +18,7 @@ export interface Pvc {
     phase?: string;
     capacity?: { storage?: string };
     conditions?: ClaimCondition[];
-    /** The size that the storage system was last asked for, and what came of it. */
+    /** The size last requested from the storage system, and the result. */
     allocatedResources?: { storage?: string };
     allocatedResourceStatuses?: { storage?: string };
   };
@@ -43,7 +43,7 @@ export interface MemberClaim {
   claim: KubeObject & Pvc;
 }
 
-/** The claims of all possible members, as far as they exist. */
+/** The existing PVCs of all possible ordinals. */
 export async function readClaims(cluster: KubeCluster): Promise<MemberClaim[]> {
   const found = await Promise.all(Array.from({ length: MOST_MEMBERS }, (_, ordinal) => readClaim(cluster, ordinal)));
   return found.flatMap((claim, ordinal) => (claim ? [{ ordinal, claim }] : []));
@@ -54,23 +54,23 @@ export function keptOrdinals({ spec: present }: KubeCluster, { replicas }: EtcdS
   return Array.from({ length: Math.min(present.replicas, replicas) }, (_, ordinal) => ordinal);
 }
 
-/** A size that is not known is no reason to do anything. */
+/** False for an unknown size, which is no reason to act. */
 export function isLess(size: string | undefined, wanted: string): boolean {
   return size !== undefined && quantityValue(size)! < quantityValue(wanted)!;
 }
 
-/** Whether a claim asks for more or for less than this size. */
+/** Whether a PVC requests more or less than this size. */
 export function asksOtherSize(claim: Pvc | undefined, size: string): boolean {
   const asked = claim?.spec?.resources?.requests?.storage ?? size;
   return quantityValue(asked) !== quantityValue(size);
 }
 
-/** Whether a claim has never had a volume. */
+/** Whether a PVC has never been bound. */
 export function isUnbound({ spec, status }: Pvc): boolean {
   return status?.phase === "Pending" && !spec?.volumeName;
 }
 
-/** Kubernetes annotates a claim when it asks a provisioner for its volume. */
+/** Kubernetes annotates a PVC when it requests the volume from a provisioner. */
 export function hasStaticVolume({ metadata, spec }: KubeObject & Pvc): boolean {
   return (
     Boolean(spec?.volumeName) &&
@@ -78,7 +78,7 @@ export function hasStaticVolume({ metadata, spec }: KubeObject & Pvc): boolean {
   );
 }
 
-/** A claim that somebody has deleted lives only as long as its pod. */
+/** A deleted PVC exists only as long as its pod does. */
 export async function keepsVolume(cluster: Cluster, { ordinal }: LivePod): Promise<boolean> {
   const claim = isOnKubernetes(cluster) ? await readClaim(cluster, ordinal) : undefined;
   return claim?.metadata.deletionTimestamp === undefined;
@@ -88,7 +88,7 @@ export function namesOf(volumes: { claim: KubeObject }[]): string[] {
   return volumes.map(({ claim }) => claim.metadata.name);
 }
 
-/** Why a member must not restart if it does not keep its volume. */
+/** Why a member whose PVC is being deleted must not restart. */
 export function deletedClaim({ replicas }: EtcdSpec, member: string): RuleAndFix {
   return {
     rule: `the PersistentVolumeClaim of ${member} is being deleted, so a restart would delete its data`,

@@ -6,15 +6,15 @@ import { createdAt, isFilled, isMadeBy } from "./ownership";
 import { isVerified } from "./volumes";
 import { hasWritten } from "./written";
 
-/** What is known of etcd's folder on a member's volume. It says nothing about other folders. */
+/** What is known about etcd's data directory on a member's volume. It says nothing about other directories. */
 export type Content =
-  /** The claim was never bound. */
+  /** The PVC was never bound. */
   | "no-volume"
   /** Its first pod still exists, and has never started etcd. */
   | "untouched"
-  /** etcd runs on it, and has applied nothing but the list of the first members. */
+  /** etcd runs on it, and has applied only the initial member list. */
   | "unformed"
-  /** It has at most the data of a snapshot, or what a learner was sent. */
+  /** It holds at most the data of a snapshot, or the data sent to a learner. */
   | "copy"
   | "written"
   | "unknown";
@@ -23,10 +23,13 @@ export interface Volume extends MemberClaim {
   content: Content;
 }
 
-/** The controller creates a pod right after its claim. No cluster forms, takes a write and loses that pod in this time. */
+/**
+ * The controller creates a pod right after its PVC. This is too short for a cluster to form, accept a write and lose that
+ * pod.
+ */
 const FIRST_POD_MS = 5000;
 
-/** The claims of all possible members. `founders`: with how many members the pods were to form a cluster. */
+/** The PVCs of all possible ordinals. `founders`: the size of the initial cluster. */
 export async function readVolumes(cluster: KubeCluster, pods: LivePod[], founders: number): Promise<Volume[]> {
   const read = async ({ ordinal, claim }: MemberClaim): Promise<Volume> => {
     const pod = pods.find((each) => each.ordinal === ordinal && !each.terminating);
@@ -50,13 +53,16 @@ async function contentOf(
   return isWritten ? "written" : "unformed";
 }
 
-/** Whether it is proven that this workload has made the claim, and that nothing was ever written to any part of its volume. */
+/**
+ * Whether it is proven that the PVC was created for this workload, and that nothing was ever written anywhere on its
+ * volume.
+ */
 export function isEmpty({ claim, content }: Volume, workload: LiveWorkload | undefined): boolean {
   const isUnwritten = content === "no-volume" || content === "untouched" || content === "unformed";
   return isUnwritten && !isVerified(claim) && holdsOnlyMemberData(claim, workload);
 }
 
-/** A volume that was made in advance may have come with data, and another container may have put some there. */
+/** A pre-provisioned volume may have come with data, and another container may have written to the volume. */
 export function holdsOnlyMemberData(claim: Volume["claim"], workload: LiveWorkload | undefined): boolean {
   if (!isMadeBy(claim, workload) || isFilled(claim)) return false;
   return isUnbound(claim) || (!hasStaticVolume(claim) && !hasOtherWriter(workload!));

@@ -13,7 +13,10 @@ interface Template {
   spec?: { containers?: { livenessProbe?: { httpGet?: { path?: string } } }[] };
 }
 
-/** The default of `pod.liveness` for these members. It is never `leader`, which must end when its key is removed. */
+/**
+ * The default of `pod.liveness` for these members. It is never `leader`, because removing the key must turn that probe
+ * off.
+ */
 export function livenessOf(workload: LiveWorkload): Exclude<Liveness, "leader"> {
   return livenessPath(workload) === LIVE_PROCESS || probesLeader(workload) ? "process" : "read";
 }

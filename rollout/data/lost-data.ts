@@ -59,8 +59,8 @@ export function withAdvice(cluster: Cluster, pod: LivePod, otherwise = "is not r
 }
 
 /**
- * The name of the member whose restart may make the cluster healthy again: the only member that is down. `undefined` if
- * there is none. The restart of a member whose data is gone does not help, unless it was added to the cluster again.
+ * The name of the only member that is down, whose restart may make the cluster healthy again; `undefined` if there is
+ * none. Restarting a member whose data is gone does not help, unless it was added to the cluster again.
  */
 export async function fixedByRestart(cluster: Cluster, down: { name: string }[]): Promise<string | undefined> {
   const [name, ...others] = down.map((each) => each.name);

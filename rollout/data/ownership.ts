@@ -5,25 +5,25 @@ import type { LiveWorkload, Named } from "../ports";
 import { isUnbound, type Pvc } from "./claim";
 import { isVerified } from "./volumes";
 
-/* Whose a claim is. Its name proves nothing, because charts and people use the same names. */
+/* Determines who owns a PVC. Its name proves nothing, because charts and users choose the same names. */
 
-/** The workload's controller and the update give a claim these labels. Charts share only those for name and instance. */
+/** The workload's controller and the update put these labels on a PVC. Charts share only the name and instance labels. */
 export function hasOwnLabels(claim: KubeObject, cluster: Pick<Named, "name">): boolean {
   return contains(claim.metadata.labels, memberSelector(cluster));
 }
 
-/** Whether the claim was made for this very workload. An older one may be somebody else's, with copied labels. */
+/** Whether the PVC was created for this exact workload. An older PVC may be somebody else's, with copied labels. */
 export function isMadeBy(claim: KubeObject, workload: LiveWorkload | undefined): boolean {
   if (!workload) return false;
   return hasOwnLabels(claim, workload.object.metadata) && createdAt(claim) >= createdAt(workload.object);
 }
 
-/** Whether the claim may hold data, although this cluster has neither made it nor been seen running on it. */
+/** Whether the PVC may hold data, although this cluster did not create it and has never been seen running on it. */
 export function isForeign(claim: KubeObject & Pvc, cluster: Named): boolean {
   return (isFilled(claim) || !isUnbound(claim)) && !hasOwnLabels(claim, cluster) && !isVerified(claim);
 }
 
-/** A claim that is filled from a snapshot or another volume is somebody's way to bring data. */
+/** A PVC that is populated from a snapshot or another volume holds data that somebody has brought on purpose. */
 export function isFilled({ spec }: Pvc): boolean {
   return Boolean(spec?.dataSource ?? spec?.dataSourceRef);
 }
@@ -33,7 +33,7 @@ export function createdAt({ metadata }: KubeObject): number {
   return Date.parse(metadata.creationTimestamp!);
 }
 
-/** Why an operation may not delete these claims, and how a person allows it. */
+/** Why an operation may not delete these PVCs, and how the user can allow it. */
 export function foreignClaims(cluster: Named, names: string[]): RuleAndFix {
   const labels = Object.entries(memberSelector(cluster)).map(([key, value]) => `${key}=${value}`);
   return {

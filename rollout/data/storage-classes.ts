@@ -9,13 +9,16 @@ const DEFAULT_MARKS = [
   "storageclass.beta.kubernetes.io/is-default-class",
 ];
 
-/** The problem that the StorageClass of the spec does not exist. */
+/** Reports a problem if the spec's StorageClass does not exist. */
 export async function classProblems(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { className } = cluster.spec.storage;
   return className === undefined ? [] : missingClass(cluster, "storage.class", className);
 }
 
-/** The problem that Kubernetes has no such StorageClass, or no default one. Empty if the user may not find that out. */
+/**
+ * Reports a problem if this StorageClass, or a default one, does not exist. Empty if the user lacks the permission to
+ * check.
+ */
 export async function missingClass(
   { ports: { kube } }: KubeCluster,
   key: string,

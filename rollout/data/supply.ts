@@ -8,9 +8,9 @@ import { classOf, nextStorage } from "./volume-class";
 /** Where new volumes come from. */
 export interface Supply {
   className: string;
-  /** Whether somebody makes them in advance, so that every claim uses one up; absent if nothing tells. */
+  /** Whether volumes are pre-provisioned, so that every PVC uses one up; absent if unknown. */
   isStatic?: boolean;
-  /** Whether they outlive their claims. */
+  /** Whether volumes outlive their PVCs. */
   retains?: boolean;
 }
 
@@ -52,7 +52,7 @@ interface Volume {
   status?: { phase?: string };
 }
 
-/** Whether a PersistentVolume waits that this claim could bind. */
+/** Whether there is an available PersistentVolume that this PVC could bind. */
 export async function hasSpareVolume(
   { ports, spec: { namespace } }: KubeCluster,
   claim: string,
@@ -68,7 +68,7 @@ export async function hasSpareVolume(
   });
 }
 
-/** The note that new volumes get a default StorageClass which the members do not have. */
+/** Notes if new volumes would get a default StorageClass that differs from the members' current one. */
 export async function defaultClassNotes({ cluster, workload }: KubeObservation, spec: EtcdSpec): Promise<string[]> {
   if (!workload || nextStorage(workload, spec).className !== undefined) return [];
   const next = await defaultClass(cluster, workload);
@@ -79,7 +79,10 @@ export async function defaultClassNotes({ cluster, workload }: KubeObservation, 
   ];
 }
 
-/** A dry run tells it without rights outside of the namespace. Undefined if there is none, or if the dry run is refused. */
+/**
+ * A dry run shows the default class without cluster-wide permissions. Undefined if there is none, or the dry run is
+ * rejected.
+ */
 async function defaultClass({ ports, spec }: KubeCluster, workload: LiveWorkload): Promise<string | undefined> {
   const claim = claimFromTemplate(workload, `${spec.name}-default-class`, { size: spec.storage.size });
   const admitted: (KubeObject & Pvc) | undefined = await ports.kube

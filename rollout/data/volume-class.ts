@@ -23,8 +23,8 @@ import {
 import { deleteData } from "./deletion";
 
 /**
- * Kubernetes does not change the volumes in a workload, whose controller makes them with the first class, size and labels. If the spec
- * has outgrown these, the update makes the PersistentVolumeClaims itself: the controller uses those that it finds.
+ * Volume claim templates are immutable, so the controller always creates PVCs with the original class, size and labels.
+ * If the spec has moved on from those, the update creates the PVCs itself, and the controller uses them.
  */
 export function ownStorage(workload: LiveWorkload, spec: EtcdSpec): EtcdSpec["storage"] | undefined {
   const template = templateStorage(workload);
@@ -33,12 +33,12 @@ export function ownStorage(workload: LiveWorkload, spec: EtcdSpec): EtcdSpec["st
   return isOutgrown || hasOutdatedClaimMetadata(workload, spec) ? { size, className } : undefined;
 }
 
-/** Class and size of the next volume of a member, whoever makes it. */
+/** The class and size of a member's next volume, whether the update or the controller creates it. */
 export function nextStorage(workload: LiveWorkload, spec: EtcdSpec): EtcdSpec["storage"] {
   return ownStorage(workload, spec) ?? templateStorage(workload) ?? spec.storage;
 }
 
-/** The claims of members whose volumes have another StorageClass than the spec. */
+/** The members' PVCs whose StorageClass differs from the spec. */
 export async function misplacedMembers(
   { cluster, workload }: Pick<KubeObservation, "cluster" | "workload">,
   spec: EtcdSpec,
@@ -49,26 +49,30 @@ export async function misplacedMembers(
   return claims.flatMap((claim, ordinal) => (claim && isMisplaced(claim, spec.storage) ? { ordinal, claim } : []));
 }
 
-/** Whether a volume has another StorageClass than it should; false if that is not said. */
+/** Whether a PVC's StorageClass differs from the wanted one; false if no class is specified. */
 export function isMisplaced(claim: Pvc | undefined, wanted: EtcdSpec["storage"] | undefined): boolean {
   return claim !== undefined && wanted?.className !== undefined && classOf(claim) !== wanted.className;
 }
 
 /**
- * A finalizer that keeps a deleted PersistentVolumeClaim until the update makes the next one. Otherwise the workload's
- * controller would be faster, and make one of the first StorageClass.
+ * A finalizer that keeps a deleted PVC until the update creates the next one. Otherwise the workload's controller would
+ * win the race, and create a PVC with the original StorageClass.
  */
 const HELD = "pulumi-etcd/next-volume";
 const HOLD_MANAGER = "pulumi-etcd-next-volume";
 
-/** `old`: the volume has to be deleted. `missing`: the update has to make the next one. `new`: the next one is there, or the controller makes it. */
+/**
+ * `old`: the volume must be deleted.
+ * `missing`: the update must create the next volume.
+ * `new`: the next volume exists, or the controller will create it.
+ */
 export type VolumeState = "old" | "missing" | "new";
 
-/** What tells the former volume of a member that is being replaced from the new one. */
+/** Distinguishes the old volume of a replaced member from the new one. */
 export interface ReplacedVolume {
-  /** uid of the former PersistentVolumeClaim; absent if there was none. */
+  /** The uid of the old PVC; absent if there was none. */
   formerClaim?: string | undefined;
-  /** The new volume, if the update makes it. */
+  /** The new volume, if the update creates it. */
   storage?: EtcdSpec["storage"] | undefined;
   /** Whether the new member has joined on it. An interrupted update may have been about to delete it. */
   isInUse?: boolean;
@@ -83,22 +87,23 @@ export async function volumeState(cluster: KubeCluster, ordinal: number, volume:
 
 function isOld(claim: KubeObject & Pvc, { formerClaim, storage }: ReplacedVolume): boolean {
   if (storage && isLess(claim.spec?.resources?.requests?.storage, storage.size)) return true;
-  // An interrupted update has begun to delete a held claim, perhaps for another StorageClass than this one.
+  // A PVC with our finalizer is one that an interrupted update began to delete, possibly to move to a different
+  // StorageClass.
   return isHeld(claim) || claim.metadata.uid === formerClaim || isMisplaced(claim, storage);
 }
 
 /**
- * Whether a claim that an interrupted replacement has left is not what the config wants now. `made`: what the update made
- * claims with then.
+ * Whether a PVC left by an interrupted replacement differs from the current config. `made`: the settings with which that
+ * update created PVCs.
  */
 export function isUnwanted(claim: Pvc, wanted: EtcdSpec["storage"], made: EtcdSpec["storage"] | undefined): boolean {
   const isClassDropped = wanted.className === undefined && classOf(claim) === made?.className;
-  // Until it is bound, a claim cannot be given another size.
+  // A PVC cannot be resized until it is bound.
   const isStuck = claim.status?.phase === "Pending" && asksOtherSize(claim, wanted.size);
   return isMisplaced(claim, wanted) || isClassDropped || isStuck;
 }
 
-/** Deletes the old volume of a member. Returns why it may not do so yet. */
+/** Deletes a member's old volume. Returns the reason if it may not do so yet. */
 export async function deleteVolume(
   cluster: KubeCluster,
   ordinal: number,
@@ -106,17 +111,17 @@ export async function deleteVolume(
 ): Promise<string | undefined> {
   const { storage: own } = volume;
   const claim = await readClaim(cluster, ordinal);
-  // The new one may have taken its place a moment ago.
+  // The new PVC may have just replaced the old one.
   if (!claim || !isOld(claim, volume)) return undefined;
   const { deletionTimestamp } = claim.metadata;
-  // The class may have been set back since an interrupted update.
+  // The StorageClass may have been reverted since an interrupted update.
   if (own === undefined && isHeld(claim)) await release(cluster, ordinal);
   if (deletionTimestamp !== undefined) return undefined;
   if (own) await applyFinalizers(cluster, ordinal, [HELD]);
   return deleteData({ reason: "replacement", cluster, claims: [claim] });
 }
 
-/** Makes the next volume of a member. Does nothing if it is there. Returns the uid of its claim. */
+/** Creates a member's next PVC, unless it exists. Returns its uid. */
 export async function makeVolume(
   cluster: KubeCluster,
   ordinal: number,
@@ -129,14 +134,14 @@ export async function makeVolume(
   const name = claimName(cluster.spec, ordinal);
   const made: KubeObject & Pvc = await cluster.ports.kube.create(claimFromTemplate(workload, name, own));
   if (!isOld(made, { storage: own })) return made.metadata.uid;
-  // Otherwise the update would delete and make volumes for ever.
+  // Otherwise the update would delete and recreate the PVC forever.
   throw new FatalError(
     "ETCD_VOLUME_UNAVAILABLE",
     `PersistentVolumeClaim ${name} was created with ${own.size} of the StorageClass ${own.className ?? classOf(made)}, but something in Kubernetes has made it ${made.spec?.resources?.requests?.storage} of ${classOf(made)}`,
   );
 }
 
-/** Whether nothing but the update keeps a deleted claim. */
+/** Whether a deleted PVC is held by nothing but our finalizer. */
 function isUnused({ metadata: { deletionTimestamp, finalizers = [] } }: KubeObject): boolean {
   return deletionTimestamp !== undefined && finalizers.every((finalizer) => finalizer === HELD);
 }
@@ -145,7 +150,7 @@ function isHeld({ metadata: { finalizers = [] } }: KubeObject): boolean {
   return finalizers.includes(HELD);
 }
 
-/** Lets go of a claim that an interrupted move to another StorageClass holds. */
+/** Removes the finalizer that an interrupted move to another StorageClass has left on a PVC. */
 export async function releaseClaim(cluster: KubeCluster, claim: KubeObject): Promise<void> {
   const ordinal = claimNames({ ...cluster.spec, replicas: MOST_MEMBERS }).indexOf(claim.metadata.name);
   if (isHeld(claim)) await release(cluster, ordinal);

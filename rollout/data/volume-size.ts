@@ -2,12 +2,15 @@ import { type CodedProblem, codedProblem, quantityValue } from "../../config";
 import { bytes, CALL_DEADLINE_MS, type Observation } from "../cluster";
 import { tolerate } from "../ports";
 
-/** The problem that a new volume of this size could not take the data: somebody may have grown the present ones by hand. */
+/**
+ * Reports a problem if the data would not fit on a new volume of this size. Somebody may have expanded the current ones
+ * by hand.
+ */
 export async function volumeSizeProblem(
   { cluster, pods }: Observation,
   size: string,
 ): Promise<CodedProblem | undefined> {
-  // The status has the size, too, and needs no second port.
+  // Fall back to the status, which also has the size and does not need the metrics port.
   const database =
     (await cluster
       .askAny(pods, (address) => cluster.ports.etcd.storage(address, CALL_DEADLINE_MS))

@@ -4,7 +4,7 @@ import type { KubeCluster } from "../cluster";
 import { readClaim, readClaims } from "./claim";
 import { writeClaimMetadata } from "./claim-metadata";
 
-/** Annotations of a member's PersistentVolumeClaim. This one: the scheme of the peer URLs in the member's data. */
+/** The annotations ("marks") on a member's PVC. This one holds the scheme of the peer URLs in the member's data. */
 export const PEER_SCHEME = "pulumi-etcd/peer-scheme";
 /** Number of members in the member's data. */
 const MEMBERS = "pulumi-etcd/members";
@@ -18,7 +18,7 @@ const CLUSTER = "pulumi-etcd/cluster";
 /** When the member whose data is in the volume left the cluster, RFC 3339. No member can use this data again. */
 const LEFT = "pulumi-etcd/member-left";
 
-/** Marks every volume with a description of its data, for a cluster that is recreated on these volumes. */
+/** Annotates every PVC with a description of its data, in case the cluster is recreated on these volumes. */
 export async function markVolumes(cluster: KubeCluster): Promise<void> {
   const { spec } = cluster;
   const uid = await markedUid(cluster);
@@ -32,9 +32,9 @@ export async function markVolumes(cluster: KubeCluster): Promise<void> {
   );
 }
 
-/** Marks the volume of a member that has left. The mark replaces the others, which describe a member of the cluster. */
+/** Annotates the PVC of a member that has left. This replaces the other marks, which describe a current member. */
 export async function markLeft(cluster: KubeCluster, ordinal: number): Promise<void> {
-  // An apply would create a missing claim.
+  // An apply would create the PVC if it were missing.
   if (!(await readClaim(cluster, ordinal))) return;
   await writeClaimMetadata(cluster, ordinal, { [LEFT]: new Date(cluster.ports.clock.now()).toISOString() });
 }
@@ -44,8 +44,8 @@ export function hasLeft(claim: KubeObject): boolean {
 }
 
 /**
- * The problem that new members would get volumes with the data of members that have left. `from`: the ordinal of the
- * first new member. `pods`: number of pods that the workload runs.
+ * Reports a problem if new members would get volumes with the data of removed members. `from`: the ordinal of the first
+ * new member. `pods`: the number of pods that the workload runs.
  */
 export async function usedVolumes(cluster: KubeCluster, from: number, pods: number): Promise<CodedProblem[]> {
   const { spec } = cluster;
@@ -56,8 +56,8 @@ export async function usedVolumes(cluster: KubeCluster, from: number, pods: numb
 }
 
 /**
- * The uid in the existing marks is kept: an update that is killed while it writes marks must not leave two different
- * uids. If the marks differ or are missing, it is the uid of the present workload, which was verified.
+ * Keeps the uid of the existing marks, so that an update killed while writing them cannot leave two different uids. If
+ * the marks differ or are missing, returns the uid of the current workload, which has been verified.
  */
 async function markedUid(cluster: KubeCluster): Promise<string | undefined> {
   const claims = await readMarks(cluster);
@@ -72,7 +72,7 @@ export async function holdsCluster(cluster: KubeCluster): Promise<boolean> {
   return claims.some(({ scheme, ordinal }) => scheme !== undefined && ordinal < cluster.spec.replicas);
 }
 
-/** Whether an update has seen a member run on this claim. */
+/** Whether an update has seen a member run on this PVC. */
 export function isVerified({ metadata: { annotations = {} } }: KubeObject): boolean {
   return PEER_SCHEME in annotations || LEFT in annotations;
 }
@@ -88,9 +88,9 @@ interface VolumeRecord {
 }
 
 /**
- * The volumes of an earlier cluster contain its member list. With another scheme or size, with volumes of two clusters,
- * or with less than a majority of the volumes, the new cluster never has a quorum, or forms without the data. Claims of
- * earlier releases have fewer marks; a missing mark is no problem.
+ * The volumes of an earlier cluster contain its member list. With a different scheme or size, with volumes from two
+ * clusters, or with less than a majority of the volumes, the new cluster never gets a quorum, or forms without the data.
+ * PVCs from earlier releases have fewer marks, so a missing mark is not a problem.
  */
 export async function checkVolumes(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { spec } = cluster;
@@ -142,8 +142,8 @@ function otherScheme(spec: EtcdSpec, claims: VolumeRecord[]): CodedProblem | und
 }
 
 /**
- * The number of pods with which every member of these volumes starts. The marks differ if the workload was deleted while
- * members joined or left.
+ * The number of replicas needed to start every member on these volumes. The marks differ if the workload was deleted
+ * while members were joining or leaving.
  */
 function sizeOf(all: VolumeRecord[]): number {
   const claims = all.filter(({ left }) => !left);
@@ -197,11 +197,11 @@ function lostMajority(spec: EtcdSpec, claims: VolumeRecord[]): CodedProblem | un
   };
 }
 
-/** etcd does not start a new member on the data of another one. */
+/** etcd does not start a new member on another member's data. */
 function ofFormerMembers(spec: EtcdSpec, claims: VolumeRecord[], pods: number): CodedProblem | undefined {
   if (claims.length === 0) return undefined;
   const remove = (what: string) => `\`kubectl -n ${spec.namespace} delete ${what}\``;
-  // Kubernetes deletes a claim when no pod uses it any more.
+  // Kubernetes deletes a PVC only once no pod uses it.
   const users = claims.filter(({ ordinal }) => ordinal < pods).map(({ ordinal }) => memberName(spec, ordinal));
   const commands = [
     remove(`pvc ${claims.map(({ name }) => name).join(" ")}${users.length > 0 ? " --wait=false" : ""}`),

@@ -1,8 +1,8 @@
 import type { PublicStatus } from "../ports";
 
 /**
- * Whether a running etcd has applied more than the list of its first members, of which there are `founders`. Undefined if it does
- * not answer, or has not read its log yet.
+ * Whether a running etcd has applied anything beyond its initial member list, which has `founders` entries. Undefined if
+ * it does not answer, or has not read its log yet.
  */
 export function hasWritten(publicStatus: PublicStatus | undefined, founders: number): boolean | undefined {
   if (!publicStatus?.applied) return undefined;

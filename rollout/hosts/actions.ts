@@ -24,30 +24,30 @@ import {
 
 /** An update of hosts. */
 export interface HostsRequest extends HostsClaim, HandedTls, Pick<UpdateRequest, "planned"> {
-  /** Name of the process that carries out the update; see `UpdateRequest`. */
+  /** The name of the process that runs the update; see `UpdateRequest`. */
   holder?: string;
-  /** With `tls.pauseCAChange`: a server certificate of each former generation of `tls.ca`. */
+  /** With `tls.pauseCAChange`: a server certificate from each previous generation of `tls.ca`. */
   formerLeaves?: HandedLeaf[] | undefined;
-  /** What `tls.ca` is asked for, which a preview knows before the certificate exists. */
+  /** The server certificate requested from `tls.ca`. A preview knows this before the certificate exists. */
   ownServer?: LeafSpec | undefined;
-  /** Only while `adopt` is true: the program's arguments, for the block that completes them. */
+  /** Only while `adopt` is true: the program's arguments, used to print a corrected block of arguments. */
   program?: Record<string, unknown> | undefined;
   /** Whether an existing CA signs the certificates. */
   hasCaKey?: boolean | undefined;
 }
 
-/** What an update does on hosts, where Kubernetes or Pulumi would do it by themselves. */
+/** The input of the actions that do on hosts what Kubernetes or Pulumi would otherwise do. */
 export interface HostsWork {
   cluster: Cluster<HostsPorts>;
   request: HostsRequest;
   presence: ClusterPresence;
   /** Only in a preview: whether the update creates the certificates. The restarts are then not known yet. */
   isEarly?: boolean;
-  /** Only in a preview: the hosts that have got their certificates by now. */
+  /** Only in a preview: the hosts that will have received their certificates by this point. */
   provisioned?: string[];
 }
 
-/** Note for a cluster with members that are not installed. These come first. */
+/** The note for a cluster with members that are not installed. Installing them comes first. */
 export const UNFINISHED = "other changes are planned when these members serve";
 
 export const EARLY_STEP: PlanStep = { kind: "install-certificate", mayRestart: true };
@@ -64,8 +64,8 @@ export const takeOwnership: Action<HostsWork> = {
 };
 
 /**
- * Gives every host its files, and starts the members that are not installed. A preview that cannot plan further has a
- * result: what the update is called.
+ * Writes the files to every host, and starts the members that are not installed. If a preview cannot plan further, the
+ * result is the kind of the update.
  */
 export const install: Action<HostsWork, OperationKind | undefined> = {
   readOnly: "skip",
@@ -98,7 +98,7 @@ export const install: Action<HostsWork, OperationKind | undefined> = {
     if (steps.length > 0) {
       await awaitMembers((await observe(cluster)).cluster);
       for (const step of steps) journal.note(step, "UpdateDatabase");
-      // The preview has not come as far as this check.
+      // The preview stopped before this check.
       await assertFreeSpace(cluster);
     }
     await hosts.forgetKept(facts.flatMap(({ name, kept }) => (kept ? [name] : [])));
@@ -106,7 +106,7 @@ export const install: Action<HostsWork, OperationKind | undefined> = {
   },
 };
 
-/** Writes the certificates that have changed. The result: whether there are any. */
+/** Writes the certificates that have changed. The result is whether there were any. */
 export const handOverLeaves: Action<HostsWork, boolean> = {
   readOnly: "plan",
 
@@ -121,7 +121,7 @@ export const handOverLeaves: Action<HostsWork, boolean> = {
   run: async ({ journal }, { cluster, request }) => (await installLeaves(cluster, request, journal)).length > 0,
 };
 
-/** Removes unused files, and closes the bootstrap of the members that have started since, or are about to. */
+/** Removes unused files, and closes the bootstrap settings of members that have started or are about to. */
 export const close: Action<HostsWork> = {
   readOnly: "skip",
   plan: async ({ cluster }, { presence }) => ({ steps: closeSteps(cluster.spec, presence) }),
@@ -144,7 +144,7 @@ export const close: Action<HostsWork> = {
   },
 };
 
-/** If members are installed, it is part of their steps. */
+/** If the update installs members, closing the bootstrap settings is part of those steps. */
 function closeSteps(spec: EtcdSpec, presence: ClusterPresence): PlanStep[] {
   return installPlan(presence).length === 0 && hostsToClose(spec, presence.facts, true).length > 0
     ? [{ kind: "close-bootstrap" }]

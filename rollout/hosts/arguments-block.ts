@@ -9,8 +9,8 @@ export class Code {
 type Node = Record<string | number, unknown>;
 
 /**
- * The arguments that these edits change, whole, as lines of TypeScript that replace those of the program. An edit without a value
- * removes its key, and a list is added to the present one.
+ * Formats the arguments that these edits change, in full, as TypeScript to paste into the program. An edit without a
+ * value removes its key, and a list is merged into the current list.
  */
 export function argumentsBlock(program: Record<string, unknown>, edits: ArgumentEdit[]): string[] {
   const edited: Node = JSON.parse(JSON.stringify(program));

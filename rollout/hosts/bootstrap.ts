@@ -3,8 +3,8 @@ import { bootstrapIn, bootstrapText, closedBootstrap, closedMembers } from "../.
 import type { HostFacts, HostsPort } from "../ports";
 
 /**
- * Whether an update has closed it, perhaps for another list of hosts. An install script adds a comment, and a person may have
- * added a variable.
+ * Whether an update has closed the bootstrap settings, possibly for a different host list. The text must match exactly,
+ * because an install script adds a comment, and a user may have added a variable.
  */
 export function isClosed({ bootstrap }: HostFacts): boolean {
   const data = bootstrapIn(bootstrap);
@@ -27,7 +27,7 @@ export function isForming(facts: HostFacts[], isKnown: boolean): boolean {
   return !isKnown && !facts.some(hasRun) && facts.some(({ hasData, isForeign }) => !hasData && !isForeign);
 }
 
-/** Each host is judged by its own files, so that the answer never depends on whether members run. */
+/** Decides from each host's own files, so that the result never depends on whether members are running. */
 export function hostsToClose(spec: EtcdSpec, facts: HostFacts[], isKnown: boolean): string[] {
   if (isForming(facts, isKnown)) return [];
   const closed = bootstrapText(closedBootstrap(spec));

@@ -7,7 +7,7 @@ import { foldersOf, type HandedTls } from "./tls";
 export function endingChains({ spec, ca = "", leaves }: HandedTls, now: number): string[] {
   const ending = foldersOf(spec)
     .map((folder) => ({ folder, first: firstEnding(leaves[folder]!.certificate, ca, now) }))
-    // A short-lived leaf or root is renewed by a schedule of its own.
+    // Skip short-lived leaf and root certificates, which are renewed on their own schedule.
     .filter(
       ({ first }) =>
         endOf(first) - now < WARN_MS && (now >= exchangedFrom(first) || (first.ca && !first.checkIssued(first))),
@@ -21,7 +21,7 @@ export function endingChains({ spec, ca = "", leaves }: HandedTls, now: number):
     );
 }
 
-/** Warns if the certificates on the hosts give way to those of another CA, and members go on accepting them. */
+/** Warns if the hosts' certificates are replaced with ones from another CA, while members still accept the old ones. */
 export async function keptOldCa(cluster: HostsCluster, { spec, ca = "", leaves }: HandedTls): Promise<string[]> {
   const replaced = foldersOf(spec).map(async (folder) => {
     const [live, next] = [(await cluster.secret(folder))?.certificate, leaves[folder]!.certificate];

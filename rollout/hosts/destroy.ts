@@ -23,7 +23,7 @@ export async function destroyHosts(
     if (own.length === 0) return;
     await guarded.hosts.keep(own.filter(({ isForeign }) => !isForeign).map((host) => keptOn(spec, host)));
     await stopMember(new Cluster(guarded, spec), { reason: "destroy", units: own.map(({ name }) => name) });
-    // The host with the Lease may have had nothing else.
+    // The host that holds the Lease may have had no other files to remove.
     await ports.lock.remove();
   });
 }

@@ -6,7 +6,10 @@ import { type HostFacts, tolerate } from "../ports";
 import { hasRun } from "./bootstrap";
 import { namesOf } from "./health";
 
-/* Pulumi's state learns of a cluster on hosts only when it runs. Until then, only the hosts know the keys that cannot change. */
+/*
+ * Pulumi's state records a cluster on hosts only once it runs. Until then, only the hosts know the values of its
+ * immutable keys.
+ */
 
 interface Difference {
   key: string;
@@ -14,18 +17,19 @@ interface Difference {
   live: string;
 }
 
-/** With other values of these, an update would leave a second unit, or a second set of files. */
+/** Changing these keys would leave a second unit or a second set of files. */
 const OF_FILES = ["configDir", "service"];
 
 /**
- * Whether the hosts have a failed first install with other fixed keys, which the update replaces. Throws `Refusal` if they differ
- * from the config, and nothing proves that their members never held a write. `restores`: the cluster must not begin empty.
+ * Whether the hosts have a failed first install with different immutable keys, which the update then replaces. Throws
+ * `Refusal` if the keys differ from the config and nothing proves that the members never accepted a write. `restores`:
+ * the cluster must not start empty.
  */
 export async function mustStartOver(cluster: Cluster, facts: HostFacts[], restores: boolean): Promise<boolean> {
   const { spec } = cluster;
   const withData = facts.filter(({ hasData, hasDataElsewhere }) => hasData || hasDataElsewhere);
   const isFirst = !facts.some(hasRun);
-  // Members that have never started may get other names and addresses.
+  // Members that have never started may change their names and addresses.
   const found = differences(spec, facts).filter(
     ({ key }) => withData.length > 0 || OF_FILES.includes(key) || (key === "dataDir" && !isFirst),
   );
@@ -64,14 +68,14 @@ function differences({ name, hosts }: EtcdSpec, facts: HostFacts[]): Difference[
   return [...found.values()];
 }
 
-/** The members with which the host was to form a cluster, without the scheme of their URLs. */
+/** The host's initial cluster, without the URL schemes. */
 function foundersOn({ bootstrap }: HostFacts): string[] | undefined {
   const data = bootstrapIn(bootstrap);
   if (data?.ETCD_INITIAL_CLUSTER_STATE !== "new") return undefined;
   return data.ETCD_INITIAL_CLUSTER.split(",").map((entry) => entry.replace(/https?:\/\//, ""));
 }
 
-/** Only an etcd that runs on the data can tell. */
+/** The hosts whose data is not proven to be unwritten. Only an etcd that runs on the data can prove that. */
 async function withoutProof(cluster: Cluster, hosts: HostFacts[]): Promise<HostFacts[]> {
   const pods = await cluster.pods();
   const isProven = async (host: HostFacts): Promise<boolean> => {
@@ -85,7 +89,7 @@ async function withoutProof(cluster: Cluster, hosts: HostFacts[]): Promise<HostF
   return hosts.filter((_, index) => !proven[index]);
 }
 
-/** How a person removes a first install. Its data stays in the data folder, under another name. */
+/** Advice on how to remove a first install by hand. Its data stays in the data directory, under another name. */
 export function startOverAdvice(spec: EtcdSpec, facts: HostFacts[]): string {
   const installed = facts.filter(({ isInstalled, hasTemplate }) => isInstalled || hasTemplate);
   const byCommand = new Map<string, HostFacts[]>();

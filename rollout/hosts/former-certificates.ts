@@ -13,8 +13,8 @@ interface Coming {
 }
 
 /**
- * Names the certificate files from before a takeover, which other programs may go on reading: at the takeover, before members stop
- * trusting them, and before they expire.
+ * Warns about certificate files from before an adoption, which other programs may still read. The warning appears at the
+ * adoption, before members stop trusting the files, and before they expire.
  */
 export async function formerCertificateWarnings(cluster: HostsCluster, { isTakeover, ca }: Coming): Promise<string[]> {
   const { ports } = cluster;
@@ -44,7 +44,7 @@ function withLeaf(file: FormerCertificate): Parsed[] {
   }
 }
 
-/** Each path once, with its first expiry on any host. */
+/** Lists each path once, with its earliest expiry on any host. */
 function listOf(files: Parsed[]): string {
   const sorted = files.toSorted((a, b) => endOf(a.leaf) - endOf(b.leaf));
   const entries = sorted

@@ -27,7 +27,7 @@ export async function handedProblems(ports: HostsPorts, { spec, ca, leaves }: Ha
       if (!leaf)
         return [{ code: null, path, rule: "is required with etcd:tls", fix: "Pass a certificate and its key, in PEM" }];
       if (!leafProblem(spec, asked, leaf, ca, now)) return [];
-      // Only missing names can be excused. Later checks report hosts that do not answer.
+      // Only missing names can be tolerated. Later checks report hosts that do not answer.
       const isUnusable = leafProblem(spec, { ...asked, dnsNames: [], ipAddresses: [] }, leaf, ca, now);
       const present = isUnusable
         ? leaf
@@ -39,8 +39,8 @@ export async function handedProblems(ports: HostsPorts, { spec, ca, leaves }: Ha
 }
 
 /**
- * What the successor of a running member's certificate must be asked for: the names that members and snapshots connect to, and
- * the others only if the present certificate has them.
+ * The names required of the certificate that replaces a running member's: the names that members and snapshots connect
+ * to, plus any other requested names that the current certificate has.
  */
 export function namesInUse(spec: EtcdSpec, asked: LeafSpec, present: HandedLeaf, next: HandedLeaf): LeafSpec {
   const { tls, hosts, backup } = spec;
@@ -55,7 +55,7 @@ export function namesInUse(spec: EtcdSpec, asked: LeafSpec, present: HandedLeaf,
   return { ...asked, dnsNames: asked.dnsNames.filter(isLacking), ipAddresses: asked.ipAddresses.filter(isLacking) };
 }
 
-/** A damaged certificate has none. */
+/** A damaged certificate has no names. */
 export function namesOfLeaf({ certificate }: Pick<HandedLeaf, "certificate">): string[] {
   try {
     return certificatesOf(certificate)
@@ -81,8 +81,8 @@ export function leafProblem(
 }
 
 /**
- * Throws `Refusal` if the engine could not connect to the members on the way to these certificates. Returns warnings about
- * other clients.
+ * Throws `Refusal` if the engine could not connect to the members while switching to these certificates. Returns warnings
+ * about other clients.
  */
 export async function checkGivenCertificates(
   cluster: Cluster<HostsPorts>,

@@ -10,7 +10,7 @@ export const GUIDE = "docs/hosts-recovery.md";
 interface Seen {
   facts: HostFacts[];
   isKnown: boolean;
-  /** The requests whose values do not count again. */
+  /** The requests whose values cannot be used again. */
   used: Request[];
 }
 
@@ -52,13 +52,13 @@ export async function assertHostsAnswer({ members }: HostsPorts, hasRun: boolean
   });
 }
 
-/** Waiting brings no data back. */
+/** Fails immediately if data is lost, because waiting would not bring it back. */
 export function assertData(spec: EtcdSpec, seen: Seen): void {
   const lines = lossLines(spec, seen);
   if (lines.length > 0) throw new FatalError("ETCD_HOST_DATA_LOST", lines.join("\n"));
 }
 
-/** Any wait can end at a member without data, and most cannot tell that from one that is slow. */
+/** Adds lost data as the cause of a timeout. Most waits cannot distinguish a member without data from a slow one. */
 export async function blameLostData({ ports, spec }: HostsCluster, seen: Seen, error: Error): Promise<never> {
   if (error instanceof DeadlineError) {
     const facts = (await ports.hosts.survey().catch(tolerate(...ANY_FAILURE))) ?? [];
@@ -69,10 +69,10 @@ export async function blameLostData({ ports, spec }: HostsCluster, seen: Seen, e
   throw error;
 }
 
-/** A line for each member that has no data, or is down for more than some seconds. */
+/** A line for each member that has no data, or is down for more than a few seconds. */
 export async function memberTroubles(cluster: Cluster, seen: Seen): Promise<string[]> {
   const { spec, ports } = cluster;
-  // The members that are left are not to blame.
+  // Do not list the remaining members, which are not at fault.
   if (hasLostMajority(spec, seen)) return lossLines(spec, seen);
   const lost = lostHosts(seen).map(({ name }) => name);
   const down = await lastingProblem(ports.clock, async () => {
@@ -86,7 +86,7 @@ export async function memberTroubles(cluster: Cluster, seen: Seen): Promise<stri
   return [...lossLines(spec, seen), ...lines];
 }
 
-/** Which of two clusters has the right data is for a person to say: the larger one may be the empty one. */
+/** The user must decide which of two clusters has the right data, because the larger one may be the empty one. */
 export async function splitProblems(cluster: Cluster, facts: HostFacts[]): Promise<CodedProblem[]> {
   const known = facts.filter(({ clusterId }) => clusterId !== undefined);
   if (new Set(known.map(({ clusterId }) => clusterId)).size < 2) return [];

@@ -17,7 +17,7 @@ import type { HostFacts, HostsPort } from "../ports";
 import { renderStage } from "../restarts";
 import type { ClusterPresence } from "./presence";
 
-/** What the first service file of a member is made from. */
+/** The inputs for a member's first unit file. */
 export interface Provisioning {
   owner: string;
   /** The spec with which the other members run. */
@@ -30,7 +30,7 @@ function toInstall({ start, facts }: ClusterPresence): HostFacts[] {
   return start === "continue" ? facts.filter(({ isInstalled, isForeign }) => !isInstalled && !isForeign) : facts;
 }
 
-/** Whether a new cluster takes the place of one whose disks could come back. */
+/** Whether a new cluster replaces one whose disks could come back. */
 function isSuccessor({ start, discards, facts }: ClusterPresence): boolean {
   return start === "bootstrap" && (discards || facts.some(({ kept }) => kept));
 }
@@ -63,7 +63,7 @@ export async function installMembers(
   await hosts.start(missing.map(({ name }) => name));
 }
 
-/** A host that has lost its files starts like the others, also in the middle of a change of TLS. */
+/** A host that has lost its files starts with the same template as the others, even during a TLS change. */
 async function spreadTemplate(cluster: Cluster, { owner, running }: Provisioning): Promise<void> {
   // This update may have added hosts already.
   const { replicas, hosts } = cluster.spec;
@@ -87,8 +87,9 @@ async function installAll(
   const units = names(facts.filter(({ isInstalled, kept }) => isInstalled || kept));
   await stopMember(cluster, { reason: presence.discards ? "discard" : "never-formed", units });
   if (presence.startsOver) await awaitDeletion({ reason: "set-aside", cluster, hosts: names(facts) });
-  // etcd derives its IDs from the token, which has the namespace. With the same IDs, a member on a former disk could tell
-  // a new one that it was removed. The update restarts the members with the usual token, which they ignore by then.
+  // etcd derives its IDs from the cluster token, which contains the namespace. With the same IDs, a member on an old disk
+  // could tell a new member that it was removed. The update later restarts the members with the usual token, which they
+  // ignore by then.
   const first = isSuccessor(presence)
     ? { ...spec, namespace: `${spec.namespace}-${Math.round(ports.clock.now())}` }
     : spec;
@@ -103,7 +104,8 @@ async function installAll(
     if (start === "bootstrap") await hosts.forgetKept(names(facts.filter(({ kept }) => kept)));
     await hosts.start(names(some));
   };
-  // The others know such a member by an http URL. The update then adds TLS as usual.
+  // The other members know such a member by an http URL, so it starts on the bridge stage. The update then adds TLS as
+  // usual.
   const bridged = start === "revive" && spec.tls ? facts.filter(({ kept }) => kept?.scheme === "http") : [];
   await startOn(
     final,

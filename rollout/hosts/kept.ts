@@ -2,7 +2,7 @@ import { type CodedProblem, codedProblem, type EtcdSpec, minorOf } from "../../c
 import { finalStage, peerScheme } from "../../manifests";
 import type { HostFacts, KeptData } from "../ports";
 
-/** The scheme comes from the host, because a change of TLS may have been interrupted. */
+/** The scheme comes from the host, because a TLS change may have been interrupted. */
 export function keptOn(spec: EtcdSpec, { name: member, place, kept }: HostFacts): KeptData {
   const scheme = place.scheme ?? kept?.scheme ?? peerScheme(finalStage(spec));
   return { name: spec.name, member, hosts: hostsOf(spec), version: spec.version, scheme };

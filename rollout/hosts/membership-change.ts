@@ -7,12 +7,12 @@ import { EARLY_STEP, type HostsWork, handOverLeaves, UNFINISHED } from "./action
 import type { ClusterPresence } from "./presence";
 import { hostsMissingFiles } from "./provision";
 
-/** Kinds of steps after which the members are as before. */
+/** The kinds of steps that leave the members unchanged. */
 const HARMLESS: PlanStep["kind"][] = ["adopt", "decline", "uninstall"];
 
 /**
- * Ends a preview in which members come or go, because the other actions would plan from members that do not exist yet.
- * Returns what the update is called, or undefined if the preview goes on.
+ * Ends a preview that adds or removes members, because the other actions would plan from members that do not exist yet.
+ * Returns the kind of the update, or undefined if the preview continues.
  */
 export async function endAfterMembershipChange(
   planning: Planning,
@@ -34,7 +34,7 @@ export async function endAfterMembershipChange(
   return kind;
 }
 
-/** The standing from which an update goes on. */
+/** The state of the hosts from which an update continues after a membership change. */
 export async function afterMembershipChange(
   cluster: HostsCluster,
   presence: ClusterPresence,

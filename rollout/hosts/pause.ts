@@ -16,8 +16,8 @@ interface Held {
 }
 
 /**
- * The request with a server certificate of the old CA, as long as a change of the CA is paused. So whatever writes certificates
- * to a host writes that one. Throws `Refusal` if the old CA has none that members can serve.
+ * While a CA rotation is paused, returns the request with a server certificate from the old CA, so that every later write
+ * to a host uses that certificate. Throws `Refusal` if the old CA has none that members can serve.
  */
 export async function withOldServer(cluster: HostsCluster, request: HostsRequest): Promise<Held> {
   const unchanged = { request, warnings: [] };
@@ -45,7 +45,7 @@ export async function withOldServer(cluster: HostsCluster, request: HostsRequest
   };
 }
 
-/** Installers issue a certificate for each host. A host that has none of the old CA gets that of the new one. */
+/** Installers issue one certificate per host. A host without a certificate from the old CA gets the one from the new CA. */
 function withOwnServers(
   cluster: HostsCluster,
   request: HostsRequest,
@@ -70,7 +70,10 @@ function withOwnServers(
   return { request: { ...request, keptOn }, warnings };
 }
 
-/** By host. They differ after a takeover or an interrupted update, or if one has run its install script. */
+/**
+ * The server certificates by host. They differ after an adoption or an interrupted update, or if a host has run its
+ * install script.
+ */
 export async function serverLeaves(cluster: HostsCluster): Promise<Map<string, HandedLeaf>> {
   const all = cluster.spec.hosts!.members.map(async (host): Promise<[string, HandedLeaf][]> => {
     const leaf = await cluster.secretOf(host, "server");

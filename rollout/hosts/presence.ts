@@ -21,23 +21,25 @@ import { ownerProblems } from "./owner";
 
 export interface HostsClaim extends OwnerClaim {
   spec: EtcdSpec;
-  /** The value of the config that gives up lost data. */
+  /** The config value that accepts the loss of the data. */
   discardData?: string | undefined;
   /** The last such value that was used. */
   discarded?: string | undefined;
 }
 
-/** Whether the cluster exists, and how its members get to run. */
+/** Whether the cluster exists, and how its members are started. */
 export interface ClusterPresence {
   facts: HostFacts[];
   /**
-   * `bootstrap`: all begin without data. `restore`: they have none, and get that of a snapshot. `revive`: all start on data that was
-   * kept. `continue`: the cluster is installed.
+   * `bootstrap`: all members start without data.
+   * `restore`: the members have no data, and get it from a snapshot.
+   * `revive`: all members start on data that was kept.
+   * `continue`: the cluster is installed.
    */
   start: "bootstrap" | "restore" | "revive" | "continue";
-  /** The requests whose values do not count again. */
+  /** The requests whose values cannot be used again. */
   used: Request[];
-  /** Whether the stack's state has this cluster, and the config does not give it up. */
+  /** Whether the stack's state has this cluster, and the config does not discard it. */
   isKnown: boolean;
   discards: boolean;
   /** Whether the update replaces a first install whose members have never formed a cluster. */
@@ -45,8 +47,9 @@ export interface ClusterPresence {
 }
 
 /**
- * The one place that decides whether a cluster is founded. Throws if a host does not answer, and `Refusal` if the hosts are
- * not what state and config say. `last`: the spec of the last update, if one of this stack has seen the cluster run.
+ * The only place that decides whether to bootstrap a new cluster. Throws if a host does not answer, and throws `Refusal`
+ * if the hosts do not match the state and the config. `last`: the previous spec, if an update of this stack has seen the
+ * cluster run.
  */
 export async function readPresence(
   ports: HostsPorts,
@@ -59,10 +62,10 @@ export async function readPresence(
   const facts = await ports.hosts.survey();
   refuse(ownerProblems(claim, facts));
   const ledger = withConfigs(await readLedger(cluster, undefined), DESTRUCTIVE, spec, last);
-  // This update calls off what the config has dropped, or completes it.
+  // This update cancels or completes a restore that was removed from the config.
   const dropped = [ledger.restoring?.token ?? []].flat().filter((token) => token !== dataSource(spec));
   const used = [...ledger.entries, ...dropped.map(dataRequest)];
-  // A takeover has checks of its own.
+  // Adoption has its own checks.
   if (facts.some(({ isForeign }) => isForeign))
     return { facts, used, start: "continue", isKnown: hasState, discards: false };
   const discards = hasState && claim.discardData === discardValue(claim);
@@ -89,14 +92,20 @@ export async function readPresence(
   return { ...found, start: "continue" };
 }
 
-/** Until members serve the kept data, an update begins again: its config may have been the reason. */
+/**
+ * Until members serve the kept data, every update starts them again, because the previous config may have caused the
+ * failure.
+ */
 async function mustRevive(cluster: Cluster, facts: HostFacts[], hasState: boolean): Promise<boolean> {
   if (!facts.some(({ kept }) => kept)) return false;
   if (hasState) return !facts.some(({ isInstalled }) => isInstalled);
   return !(await cluster.pods()).some(({ ready }) => ready);
 }
 
-/** Names one life of one cluster: a value that stays in the config, or comes back with a revert, gives up no later one. */
+/**
+ * The value is unique to one incarnation of a cluster, so a value that stays in the config or returns with a revert
+ * cannot discard later data.
+ */
 function discardValue({ owner, discarded = "" }: HostsClaim): string {
   const id = owner.split(" ").at(-1);
   return `lost-${createHash("sha256").update(`${id} ${discarded}`).digest("hex").slice(0, 8)}`;
@@ -116,7 +125,7 @@ function lossProblems(claim: HostsClaim, facts: HostFacts[]): CodedProblem[] {
   return [codedProblem("ETCD_HOST_DATA_LOST", "discardData", discardData, rule, fix)];
 }
 
-/** Data of members that no update has seen yet is that of the new cluster. */
+/** Data of members that no update has seen yet belongs to the new cluster. */
 function discardProblems({ discardData }: HostsClaim, facts: HostFacts[]): CodedProblem[] {
   const former = facts.filter((host) => host.hasData && (isClosed(host) || host.kept));
   if (former.length === 0) return [];
@@ -124,7 +133,7 @@ function discardProblems({ discardData }: HostsClaim, facts: HostFacts[]): Coded
   return [codedProblem("ETCD_HOST_MISMATCH", "discardData", discardData, rule, "Leave it out")];
 }
 
-/** An update writes to all hosts before it starts a member, so scripts have started these. */
+/** An update writes to all hosts before it starts a member, so install scripts must have started these members. */
 function unscriptedProblems(spec: EtcdSpec, facts: HostFacts[]): CodedProblem[] {
   const bare = facts.filter(({ hasTemplate }) => !hasTemplate);
   if (bare.length === 0) return [];

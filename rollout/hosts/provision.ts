@@ -20,8 +20,8 @@ import { closeHosts, hostsToClose } from "./bootstrap";
 import { foldersOf, hostsThatKeep, writeFirstTls } from "./tls";
 
 /**
- * Gives their files to the hosts on which members are about to start, and tells all hosts of the new list. It starts and
- * restarts nothing.
+ * Writes the files to the hosts on which members are about to start, and the new host list to all hosts. It does not
+ * start or restart anything.
  */
 export const installFiles: Action<HostsWork> = {
   readOnly: "skip",
@@ -48,7 +48,7 @@ export const installFiles: Action<HostsWork> = {
   },
 };
 
-/** The hosts whose files may be missing, or be those of an earlier member. */
+/** The hosts whose files may be missing, or may belong to an earlier member. */
 export function hostsMissingFiles({ cluster, presence }: HostsWork, { members }: Observation): string[] {
   const isMissingFiles = ({ name, hasData, hasTemplate, place }: HostFacts, ordinal: number): boolean => {
     const isMember = members?.some((member) => member.name === name) ?? true;
@@ -70,20 +70,20 @@ interface Template {
   trustRevision: string | undefined;
 }
 
-/** Whether members need files for TLS that no host has any more, and the config has others. */
+/** Whether members need TLS files that no host has any more, and the config supplies new ones. */
 async function hasLostTls({ liveTls: tls }: Observation, cluster: HostsCluster): Promise<boolean> {
   if (!tls || !cluster.spec.tls) return false;
   const files = await Promise.all([readBundle(cluster), ...foldersOf({ tls }).map((folder) => cluster.secret(folder))]);
   return files.includes(undefined);
 }
 
-/** No member has data, or none could start again as it is, so the TLS of the config applies at once. */
+/** No member has data, or none could restart as it is, so the config's TLS settings apply immediately. */
 async function firstTemplate({ cluster, request }: HostsWork): Promise<Template> {
   const { tls } = cluster.spec;
   return { stage: finalStage(cluster.spec), tls, trustRevision: await writeFirstTls(cluster, request) };
 }
 
-/** New members start like the others, also in the middle of a change of TLS. */
+/** New members start with the same settings as the others, even during a TLS change. */
 async function presentTemplate(observation: Observation, work: HostsWork): Promise<Template> {
   const { workload, liveTls: tls } = observation;
   const { cluster, request } = work;
@@ -109,7 +109,7 @@ async function presentTemplate(observation: Observation, work: HostsWork): Promi
   return { stage: stageOf(templateAnnotations) ?? PLAIN, tls, trustRevision };
 }
 
-/** The bundles of clients, of the template and of each member, PEM. They differ in the middle of a change of the CA. */
+/** The trust bundles of clients, of the template and of each member, in PEM. They differ during a CA rotation. */
 async function trustedNow(cluster: HostsCluster, observation: Observation): Promise<string[]> {
   const all = [await readBundle(cluster), ...(await startedBundles(cluster, observation))];
   return all.flatMap((bundle) => bundle || []);
@@ -126,7 +126,10 @@ async function provisionProblems(update: Update, work: HostsWork): Promise<Coded
   return [...unaskedMoves(update, observation), ...ofTls];
 }
 
-/** A machine that was dead when it left keeps its files. If TLS has changed since, they would be read as the cluster's. */
+/**
+ * A machine that was down when it was removed keeps its files. If TLS has changed since, they would be mistaken for
+ * current ones.
+ */
 function outdatedHosts(
   { cluster, previous, review }: Update,
   { pods, members }: Observation,
@@ -151,7 +154,7 @@ function outdatedHosts(
     .map(({ name }) => codedProblem("ETCD_HOST_MISMATCH", `hosts[${name}]`, undefined, rule, fix));
 }
 
-/** The config alone cannot tell whether its request is still to be carried out. */
+/** Refuses a changed address without a due replacement. The config alone does not show whether its request is still due. */
 function* unaskedMoves(
   { cluster, previous, review }: Update,
   { workload, members }: Observation,

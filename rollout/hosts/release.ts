@@ -9,7 +9,10 @@ import type { HostsWork } from "./actions";
 import { namesOf } from "./health";
 import { isOutOfPlace } from "./provision";
 
-/** Cleans up the machines that the config has dropped, after their members have left. A dead one holds nothing up. */
+/**
+ * Cleans up the machines that were removed from the config, after their members have left. A dead machine does not block
+ * the update.
+ */
 export const uninstallDropped: Action<HostsWork> = {
   readOnly: "skip",
   plan: async ({ previous }, { cluster }) => ({ steps: droppedHosts(previous, cluster.spec).map(releaseStep) }),
@@ -30,7 +33,10 @@ export const uninstallDropped: Action<HostsWork> = {
   },
 };
 
-/** Forgets the hosts on which cluster and state agree. Those of this update stay, because its state is not written yet. */
+/**
+ * Clears hosts from the ledger once cluster and state agree on them. Hosts that this update changes stay, because its
+ * state is not written yet.
+ */
 export const settleHosts: Action = {
   keepsState: true,
   readOnly: "skip",
@@ -39,7 +45,7 @@ export const settleHosts: Action = {
   async run(running) {
     const { cluster, previous, review } = running;
     if (!review.ledger.unsettled) return;
-    // No member may have answered when this update looked for those that have to leave.
+    // It is possible that no member answered when this update checked for members to remove.
     const strays = await running.whileAnswering(async (observation) =>
       review.ledger.unsettled!.filter((host) => isOutOfPlace(observation, host)),
     );

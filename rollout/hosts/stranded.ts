@@ -23,21 +23,22 @@ import { namesOf } from "./health";
 import { writeLeaf } from "./tls";
 
 /*
- * Members under somebody else's unit that no rolling restart can reach: their certificates have expired, or an installer has given
- * them files that the cluster no longer trusts. They restart on the package's unit without the health check, and keep their data.
+ * Rescues members that run under somebody else's unit and that a rolling restart cannot reach: their certificates have
+ * expired, or an installer has given them files that the cluster no longer trusts. They restart on this package's unit
+ * without the health check, and keep their data.
  */
 
 interface Rescue {
-  /** In the order of their restarts. */
+  /** In restart order. */
   members: LivePod[];
-  /** Whether the others are no majority, so that a restarted member may have nobody to connect to. */
+  /** Whether the other members are not a majority, so that a restarted member may have no peer to connect to. */
   pauses: boolean;
   rolling: RollingRestart;
   /** The members that need new certificates first. */
   expired: LivePod[];
 }
 
-/** Members that cannot be asked must prove by their logs that they are one cluster. */
+/** If members cannot be queried, their logs must prove that they belong to one cluster. */
 export function oneClusterProblems({ hosts }: EtcdSpec, facts: HostFacts[]): CodedProblem[] {
   const refusal = (code: CodedProblem["code"], rule: string, fix: string): CodedProblem[] => [
     codedProblem(code, "hosts", undefined, `the certificates have expired, but ${rule}`, fix),
@@ -59,7 +60,7 @@ export function oneClusterProblems({ hosts }: EtcdSpec, facts: HostFacts[]): Cod
   return [];
 }
 
-/** A preview that has such members ends here, and has a result: what the update is called. */
+/** If there are stranded members, the preview ends here, and the result is the kind of the update. */
 export const rescueStranded: Action<HostsWork, OperationKind | undefined> = {
   readOnly: "skip",
 
@@ -105,7 +106,7 @@ async function findRescue({ cluster, request, presence }: HostsWork): Promise<Re
   const stranded = pods.filter((pod) => pod.stranded && hasData(pod)).reverse();
   if (stranded.length === 0) return undefined;
   const expired = stranded.filter((pod) => pod.stranded === "expired");
-  // These come first: as long as an expired member is left, an interrupted update begins here again.
+  // Restart these first, because an interrupted update resumes here only while an expired member is left.
   const refusing = expired.length > 0 ? await refusingNewLeaves(cluster, request, pods) : [];
   const members = [...refusing, ...stranded];
   const to = stageOf(stranded[0]!.annotations) ?? PLAIN;
@@ -113,7 +114,7 @@ async function findRescue({ cluster, request, presence }: HostsWork): Promise<Re
   return { members, pauses, expired, rolling: { reason: "repair", number: 1, of: 1, to } };
 }
 
-/** The members with valid certificates that do not trust the CA of the new ones. */
+/** The members that have valid certificates but do not trust the CA of the new certificates. */
 async function refusingNewLeaves(
   cluster: HostsCluster,
   { leaves }: HostsWork["request"],
@@ -149,7 +150,7 @@ async function restartAll(cluster: HostsCluster, rescue: Rescue, journal: Journa
   const { members, pauses, rolling } = rescue;
   const workload = await awaitTemplate(cluster);
   const failures = new FailureWatch(cluster);
-  /** Ends the update if a member cannot start with the package's unit, so that the others keep theirs. */
+  /** Fails the update if a member cannot start with this package's unit, so that the other members keep their old units. */
   const awaitMembers = (what: string, isLate: (pod: LivePod) => boolean | Promise<boolean>): Promise<void> =>
     cluster.wait("ETCD_MEMBER_NOT_READY", what, async () => {
       const pods = await cluster.pods();
@@ -167,7 +168,7 @@ async function restartAll(cluster: HostsCluster, rescue: Rescue, journal: Journa
   );
   for (const [index, pod] of members.entries()) {
     const { name } = pod;
-    // Connections from before the expiry may still carry its vote.
+    // The member may still vote over connections that were opened before the expiry.
     if (!pauses && (pod.ready || pod.stranded === "expired"))
       await awaitMembers("the other members to be ready", (each) => !each.ready && !each.stranded);
     const step = restartStep(rescue, pod);

@@ -13,11 +13,11 @@ const EXPIRED = "docs/hosts-expired.md";
 /** The members' certificates. */
 interface Present {
   leaves: HandedLeaf[];
-  /** What is to blame if members refuse new connections. */
+  /** What has expired, if members reject new connections. */
   expired: "certificates" | "ca" | undefined;
 }
 
-/** What the program lacks to take over members with TLS: a source of certificates, and the names that the present ones have. */
+/** What the program lacks to adopt members with TLS: a certificate source, and the names in the current certificates. */
 export async function sourceProblems(
   cluster: HostsCluster,
   request: HostsRequest,
@@ -35,7 +35,7 @@ export async function sourceProblems(
   });
   const isOver = pods.some(({ stranded }) => stranded === "expired");
   const present: Present = { leaves, expired: isOver ? (isCaOver ? "ca" : "certificates") : undefined };
-  // The block gives these hosts other names or addresses.
+  // The printed block of arguments corrects the names or addresses of these hosts.
   const wrong = problems.filter(({ path }) => /^etcd:hosts\[.*\.(name|address)$/.test(path)).map(({ value }) => value);
   const lost = lostNames(request, present, wrong);
   const forIssued = [...nameEdits(lost), ...requiredNames];
@@ -60,7 +60,7 @@ export async function sourceProblems(
   ];
 }
 
-/** A fault of another certificate is for its owner to correct. */
+/** If the program passes a new certificate, the user must fix its faults. */
 function isNoNewCertificate({ leaves: { server } }: HostsRequest, { leaves }: Present): boolean {
   const idOf = ({ certificate }: HandedLeaf): string | undefined => certificatesOf(certificate)[0]?.fingerprint256;
   return !server || leaves.some((leaf) => idOf(leaf) === idOf(server));
@@ -110,7 +110,7 @@ function pauseProblems({ spec }: HostsRequest, { expired }: Present): TakeoverPr
   return [{ ...problem, edits: [[["tls", "pauseCAChange"], undefined]] }];
 }
 
-/** Known before anything is signed. */
+/** This can be detected before anything is signed. */
 function expiredSigner({ ca = "" }: HostsRequest, now: number): TakeoverProblem[] {
   const cas = certificatesOf(ca);
   if (cas.length === 0 || cas.some((each) => endOf(each) > now)) return [];
@@ -118,7 +118,7 @@ function expiredSigner({ ca = "" }: HostsRequest, now: number): TakeoverProblem[
   return [codedProblem("ETCD_CERTIFICATE_UNUSABLE", "ca", undefined, `expired on ${cas[0]!.validTo}`, fix)];
 }
 
-/** The names under which clients may reach a member now, and that the issued certificate would lack. */
+/** The names under which clients can currently reach a member, but that the issued certificate would lack. */
 function lostNames({ spec, ownServer }: HostsRequest, { leaves }: Present, wrong: unknown[]): string[] {
   const asked = ownServer ? askedOffer(ownServer).names : Object.values(hostSans(spec.hosts!, spec.tls)).flat();
   const coming = asked.filter((name) => !wrong.includes(name));

@@ -19,8 +19,8 @@ import { oneClusterProblems } from "./stranded";
 import { sourceProblems } from "./takeover-tls";
 
 /**
- * Refuses what others have on the hosts, unless it is an etcd that the config takes over. Returns what this takeover changes.
- * Throws `Refusal` before anything is written.
+ * Refuses hosts that are occupied by something else, unless it is an etcd that the config adopts. Returns what the
+ * adoption changes. Throws `Refusal` before anything is written.
  */
 export async function checkHosts(
   ports: HostsPorts,
@@ -34,7 +34,7 @@ export async function checkHosts(
     refuse(occupied);
     return { notes: [] };
   }
-  // The upgrade comes first: it may need other flags than those that the problems name.
+  // Report the need to upgrade first, because the upgrade may change which flags the other problems ask for.
   const versions = Object.entries(takeover.versions ?? {}).map(([name, server]) => ({ name, server }));
   refuse(tooOldProblems(spec, versions));
   const asked = new Cluster(ports, spec);
@@ -46,7 +46,7 @@ export async function checkHosts(
   const expired = (await asked.pods()).filter(({ stranded }) => stranded === "expired");
   if (expired.length === 0) await assertHealthy(asked);
   else refuse(oneClusterProblems(spec, await ports.hosts.survey()));
-  // A preview that does not know the new certificates has no plan that would say this.
+  // A preview that does not know the new certificates has no plan that would show the restarts.
   const restarts = expired.length === 0 ? RESTARTS : `${namesOf(expired)}: ${RESTARTS_EXPIRED}`;
   return { ...takeover, notes: [...takeover.notes, ...(isEarly ? [restarts] : [])] };
 }
@@ -58,7 +58,7 @@ const RESTARTS_EXPIRED =
 
 const PASSWORD = new Code('new pulumi.Config().requireSecret("rootPassword")');
 
-/** What only the members and their certificates can tell. If they do not answer, the health check says why. */
+/** The problems that only the members and their certificates reveal. If they do not answer, the health check reports why. */
 async function lacks(
   asked: HostsCluster,
   request: HostsRequest,
@@ -68,7 +68,7 @@ async function lacks(
   const seen = await observe(asked).catch(tolerate(...ANY_FAILURE));
   if (!seen) return [];
   const [source, denials] = await Promise.all([
-    // Certificates that the program provides cannot be judged before they exist.
+    // Certificates that the program supplies cannot be checked before they exist.
     isEarly && !request.ownServer ? [] : sourceProblems(asked, request, takeover, seen.pods),
     denialProblems(seen.cluster, seen.pods),
   ]);
@@ -86,7 +86,7 @@ function refuseWithBlock({ report }: HostsPorts, { program }: HostsRequest, prob
 
 async function assertHealthy(asked: HostsCluster): Promise<void> {
   const unanswered = await lastingProblem(asked.ports.clock, () => checkMembers(asked));
-  // The health check tells best why a member does not answer.
+  // The health check gives the best explanation of why a member does not answer.
   await refuseUnhealthy((await observe(asked)).cluster);
   if (!unanswered) return;
   const rule = `needs the member list and the version and ID of every member, but ${unanswered}`;
@@ -101,7 +101,7 @@ async function checkMembers(asked: Cluster): Promise<string | undefined> {
   if (!members) return `the list could not be read: ${silence}`;
   const answers = await Promise.all(pods.map((pod) => cluster.identity(pod).catch(tolerate("no-answer"))));
   const ids = new Map(pods.map(({ name }, i) => [name, answers[i]]));
-  // An interrupted takeover has checked these, and may have left one of them down.
+  // An interrupted adoption has already checked these members, and may have left one of them down.
   const own = pods.filter(({ revision }) => revision !== FOREIGN_TEMPLATE).map(({ name }) => name);
   const silent = asked.spec.hosts!.members.filter(
     ({ name }) => !own.includes(name) && (versions.silent.includes(name) || ids.get(name) === undefined),
@@ -111,7 +111,7 @@ async function checkMembers(asked: Cluster): Promise<string | undefined> {
   return undefined;
 }
 
-/** An upgrade is an update of its own: until then, a person can go back to the former service file. */
+/** An upgrade needs a separate update. Until then, the user can go back to the old unit file. */
 function versionProblems(spec: EtcdSpec, versions: LiveVersions): CodedProblem[] {
   const tooOld = tooOldProblems(spec, versions.members);
   const other = versions.members.find(({ server }) => minorOf(server) !== minorOf(spec.version));
@@ -137,7 +137,7 @@ function tooOldProblems({ version, hosts }: EtcdSpec, members: { name: string; s
   return [codedProblem("ETCD_HOST_MISMATCH", "version", version, rule, fix)];
 }
 
-/** The cluster must consist of the members on the hosts. `running`: their IDs by name, as far as they answer. */
+/** The cluster must consist of exactly the members on the hosts. `running`: the IDs of those that answer, by name. */
 function memberProblems(members: Member[], running: Map<string, string | undefined>): CodedProblem[] {
   const outside = members.filter(({ id, name }) => !running.has(name) && ![...running.values()].includes(id));
   const alone = [...running].filter(([, id]) => id !== undefined && !members.some((member) => member.id === id));

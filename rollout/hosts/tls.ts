@@ -18,11 +18,11 @@ export interface HandedTls {
   /** CA certificates that members accept after the update, PEM. Absent: no TLS. */
   ca?: string;
   /**
-   * Certificates by their folder on the hosts: `server`, and also `peer` and `client` if these have their own
+   * Certificates by their directory on the hosts: `server`, and also `peer` and `client` if those have separate
    * certificates.
    */
   leaves: Record<string, HandedLeaf>;
-  /** During a paused CA rotation: the hosts that keep a server certificate of their own. */
+  /** During a paused CA rotation: the hosts that keep their own server certificate. */
   keptOn?: string[];
 }
 
@@ -65,8 +65,8 @@ export async function installLeaves(
 }
 
 /**
- * Folders whose certificate on some host differs from the one that the program passes. `isCopied`: whether hosts that
- * lack a folder get it before.
+ * The directories whose certificate on some host differs from the one that the program passes. `isCopied`: whether hosts
+ * that lack a directory get a copy of it first.
  */
 export async function leavesToInstall(
   cluster: Cluster<HostsPorts>,
@@ -87,7 +87,7 @@ export async function leavesToInstall(
   return changed;
 }
 
-/** The hosts on which this folder must not be written. */
+/** The hosts on which this directory must not be written. */
 export function hostsThatKeep({ keptOn = [] }: Pick<HandedTls, "keptOn">, folder: string): string[] {
   return folder === "server" ? keptOn : [];
 }
@@ -110,7 +110,7 @@ function withLineBreak(text: string): string {
   return text.endsWith("\n") ? text : `${text}\n`;
 }
 
-/** Deletes certificates and trust bundle that no member uses after the walk. */
+/** Deletes the certificates and trust bundle that no member uses after the rolling restarts. */
 export async function removeUnused({ ports, spec }: Cluster<HostsPorts>): Promise<void> {
   const used = foldersOf(spec);
   for (const folder of FOLDERS) {

@@ -1,55 +1,57 @@
 import type { EtcdSpec, HostSpec } from "../../config";
 import { isSame, type Request, type RequestKind, requestOf } from "./request";
 
-/** A request that was carried out, or declined. */
+/** A request that was run or declined. */
 export interface Entry extends Request {
-  /** Why it was not carried out. */
+  /** Why it was declined. */
   declined?: string | undefined;
-  /** Whether an update has seen a config without it since. If it is there again, a commit was reverted. */
+  /** Whether an update has since seen a config without it. If it reappears, a commit was reverted. */
   withdrawn?: true | undefined;
-  /** The snapshot with the data that it has replaced. */
+  /** The snapshot of the data that the request replaced. */
   saved?: string | undefined;
 }
 
-/** Data that has passed its trial, on a volume of its own. */
+/** Data that has passed a test restore, on a dedicated volume. */
 export interface Staged {
   claim: string;
   revision: string;
-  /** The etcd that has opened it. */
+  /** The etcd image that tested it. */
   image: string;
-  /** Only on hosts: the one that has the copy. */
+  /** Only on hosts: the host that has the copy. */
   host?: string | undefined;
 }
 
-/** A restore or recovery that has not ended. */
+/** An unfinished restore or recovery. */
 export interface Restore {
   /** The value of `backup.restore.snapshot` or of `rollout.recover`. */
   token: string;
-  /** Number of members before; 0 in a new cluster. */
+  /** The number of members before the restore; 0 for a new cluster. */
   members: number;
   /**
-   * `stopped`: the members stop, and keep their volumes. `emptied`: the volume of the first one is given up. `written`: it
-   * has a new one with the data. Absent: the members were not touched.
+   * `stopped`: the members stop, and keep their volumes.
+   * `emptied`: the first member's volume is discarded.
+   * `written`: the first member has a new volume with the data.
+   * Absent: the members have not been touched.
    */
   phase?: "stopped" | "emptied" | "written" | undefined;
   staged?: Staged | undefined;
-  /** Only on hosts: the first member, from the phase `emptied` on. */
+  /** Only on hosts: the first member, from the `emptied` phase on. */
   first?: string | undefined;
   /** The snapshot of the data that is replaced. */
   saved?: string | undefined;
-  /** Whether the restored data was found with writes of clients. */
+  /** Whether clients were found to have written to the restored data. */
   served?: true | undefined;
 }
 
 /**
- * Whether a restore has given up a volume. Only such a one outlives its workload: before that, nothing tells whether the
- * members have stopped for it, or have accepted writes until somebody deleted them.
+ * Whether a restore has discarded a volume. Only then does it survive the deletion of its workload. Before that, nothing
+ * shows whether the members stopped for the restore, or accepted writes until somebody deleted them.
  */
 export function isPastReturn(restore: Restore | undefined): boolean {
   return restore?.phase === "emptied" || restore?.phase === "written";
 }
 
-/** What a cluster remembers beyond its workload and the stack's state. */
+/** The cluster's persistent record, which outlives its workload and the stack's state. */
 export interface Ledger {
   entries: Entry[];
   restoring?: Restore | undefined;
@@ -57,15 +59,15 @@ export interface Ledger {
   inUse?: string | undefined;
   /** The highest revision that a restore has seen or written. */
   revision?: string | undefined;
-  /** A member that does not run, but on whose volume a recovery has found the newest data. */
+  /** A member that is not running, but on whose volume a recovery has found the newest data. */
   newest?: string | undefined;
   /** Users that updates have deleted, and that a snapshot must not bring back. */
   deletedUsers?: string[] | undefined;
-  /** Workloads that must restart because an update invalidates their tokens, and when it began to, RFC 3339. */
+  /** Workloads that must restart because an update invalidates their tokens, with the time when that began (RFC 3339). */
   staleTokens?: Record<string, string> | undefined;
   /** Members that ran without a leader when an unfinished repair began, each as `NAME/UID` of its pod. */
   cutOff?: string[] | undefined;
-  /** Hosts that an update has begun to add or remove. The stack's state learns of that only if the update succeeds. */
+  /** Hosts that an update has begun to add or remove. The stack's state records the change only if the update succeeds. */
   unsettled?: Place[] | undefined;
 }
 
@@ -82,13 +84,13 @@ export function withUnsettled(ledger: Ledger, hosts: Place[]): Ledger {
   return { ...ledger, unsettled: [...unsettled, ...further.map(({ name, address }) => ({ name, address }))] };
 }
 
-/** A schedule may ask for one every day, and a ConfigMap is limited. Other entries stay for ever. */
+/** A schedule may request a defragmentation every day, and a ConfigMap has a size limit. Other entries are kept forever. */
 const KEPT_DEFRAGMENTATIONS = 100;
 
-/** The entry that keeps a request from being carried out. */
+/** The entry that prevents a request from running again. */
 export function entryFor({ entries }: Ledger, request: Request): Entry | undefined {
   const entry = entries.find((each) => isSame(each, request));
-  // A revert changes the terms, too, but only ever back to fewer.
+  // New terms allow a declined request to be retried. Removing the terms does not, because a revert does that too.
   const isAmended = request.terms !== undefined && request.terms !== entry?.terms && !entry?.withdrawn;
   return entry?.declined !== undefined && isAmended ? undefined : entry;
 }
@@ -99,17 +101,20 @@ export function withEntry(ledger: Ledger, entry: Entry): Ledger {
   return { ...ledger, entries: entries.filter((each) => !oldest.includes(each)) };
 }
 
-/** A request that the config has dropped before it was complete does not come back with a revert either. */
+/** Records a request that was removed from the config before it completed, so that a revert does not bring it back. */
 export function withCalledOff(ledger: Ledger, request: Request): Ledger {
   return withEntry(ledger, { ...request, declined: "it was cancelled", withdrawn: true });
 }
 
-/** Counts requests as carried out, unless the ledger knows better. */
+/** Records requests as done, unless the ledger already has an entry for them. */
 export function withEarlier(ledger: Ledger, requests: Entry[]): Ledger {
   return requests.filter((request) => !ledger.entries.some((each) => isSame(each, request))).reduce(withEntry, ledger);
 }
 
-/** Adds what the last update and the present config say about requests of these kinds. */
+/**
+ * Records the previous config's requests of these kinds as done, and marks those missing from the current config as
+ * withdrawn.
+ */
 export function withConfigs(
   ledger: Ledger,
   kinds: readonly RequestKind[],

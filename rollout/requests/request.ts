@@ -1,6 +1,6 @@
 import { type ConfigProblem, type EtcdSpec, isSnapshot, problem, type RuleAndFix, withoutToken } from "../../config";
 
-/** The config keys of which each value asks for something once. */
+/** The config keys whose values are one-time requests. */
 const KEYS = {
   restore: "backup.restore.snapshot",
   recover: "rollout.recover",
@@ -17,7 +17,7 @@ export const EVERY_REQUEST: readonly RequestKind[] = [...DESTRUCTIVE, "defragmen
 export interface Request {
   kind: RequestKind;
   value: string;
-  /** The other keys of the request. Who changes them asks anew for what was declined. */
+  /** The request's other config keys. Changing them retries a declined request. */
   terms?: string | undefined;
 }
 
@@ -46,7 +46,7 @@ export function requestProblem({ kind, value }: Request, { rule, fix }: RuleAndF
   return problem(KEYS[kind], value, rule, fix);
 }
 
-/** As a line of the config. */
+/** Formats a request as a line of the config. */
 export function requestText({ kind, value }: Request): string {
   return `etcd:${KEYS[kind]}: ${value}`;
 }

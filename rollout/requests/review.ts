@@ -8,15 +8,15 @@ export interface RequestProblem extends RuleAndFix {
   isWrongMember?: true;
 }
 
-/** What an operation says about a request for it. */
+/** An operation's evaluation of a request. */
 export interface Case<Problem extends RequestProblem = RequestProblem> {
-  /** Whether an interrupted update has begun to carry it out. */
+  /** Whether an interrupted update has begun to run it. */
   isBegun: boolean;
-  /** Whether the cluster has the fault that the request is for. */
+  /** Whether the cluster has the fault that the request is meant to fix. */
   isCalledFor: boolean;
   /** The member that the cluster's state points to, if the request names another one. */
   meant?: string | undefined;
-  /** Why it cannot be carried out now. */
+  /** Why it cannot run now. */
   problem(): Promise<Problem | undefined>;
 }
 
@@ -35,8 +35,9 @@ const OF_UNKNOWN_AGE: RequestProblem = {
 };
 
 /**
- * Decides on a request. One that cannot be carried out is declined, not refused: a refusal records nothing, and a scheduled
- * update would carry the request out as soon as the obstacle is gone. `hasState`: whether the last config is known.
+ * Decides whether a request is due. A request that cannot run is declined, not refused: a refusal records nothing, so a
+ * scheduled update would run the request as soon as the problem is gone. `hasState`: whether the previous config is
+ * known.
  */
 export async function judge(
   request: Request,
@@ -57,13 +58,13 @@ export async function judge(
   return { isDue: false, declined: { ...request, declined: problem.rule }, warning };
 }
 
-/** Whether it is the new value that the warning about a declined one asks for. */
+/** Whether this is the new value suggested by the warning about a declined request. */
 function followsAdvice({ kind, value }: Request, { entries }: Ledger): boolean {
   const last = entries.findLast((entry) => entry.kind === kind);
   return last?.declined !== undefined && withoutToken(last.value) === withoutToken(value);
 }
 
-/** Undefined for a value that has just stayed in the config since it was carried out. */
+/** Undefined for a value that has simply stayed in the config since it was run. */
 export function usedWarning(entry: Entry, ledger: Ledger, found?: Case): string | undefined {
   const isQuiet = entry.declined === undefined && !entry.withdrawn && !found?.isCalledFor;
   return isQuiet ? undefined : skipWarning(entry, ledger, usedReason(entry), found?.meant);
@@ -75,11 +76,11 @@ function usedReason({ declined }: Entry): string {
     : `an earlier update has declined this value (at that time: ${declined.replace("called off", "cancelled")})`;
 }
 
-/** Says why a request is not carried out, and what to write. */
+/** Explains why a request is skipped, and what to write instead. */
 export function skipWarning(request: Request, { entries }: Ledger, reason: string, meant?: string): string {
   const next = meant === undefined ? anew(request, entries) : unused({ kind: request.kind, value: meant }, entries);
   const purpose = meant === undefined ? "to ask again" : "if you mean the broken member";
-  // Only the user knows whether the name was mistyped, or the snapshot has yet to be put in its place.
+  // Only the user knows whether the name was mistyped, or the snapshot is not there yet.
   const other = request.kind === "restore" ? "name another snapshot, " : "";
   return notCarriedOut(request, reason, `${FINAL}: ${other}leave the key out, or write ${next.value} ${purpose}`);
 }

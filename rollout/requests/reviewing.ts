@@ -9,13 +9,13 @@ import { changeLedger, readLedger } from "./store";
 /** What an update does about the one-time requests of its config. */
 export interface Review {
   ledger: Ledger;
-  /** The values that it carries out. */
+  /** The values to run. */
   due: Partial<Record<RequestKind, string>>;
   declined: Entry[];
   /** Requests that come too early. They count as used. */
   early: Request[];
   warnings: string[];
-  /** Whether it ends after declining: members are down, so it would only wait for them. */
+  /** Whether the update stops after declining, because members are down and it would only wait for them. */
   ends: boolean;
 }
 
@@ -28,7 +28,7 @@ export const NO_REQUESTS: Review = {
   ends: false,
 };
 
-/** The config of an update, and that of the last one if it is known. */
+/** The config of an update, and the previous config if it is known. */
 export interface Configs {
   spec: EtcdSpec;
   previous: EtcdSpec | undefined;
@@ -38,19 +38,19 @@ export interface Configs {
 export interface Asking<P extends Ports = Ports> extends Configs {
   request: Request;
   observation: Observation<P>;
-  /** With the requests before it. */
+  /** The review so far, covering the preceding requests. */
   review: Review;
 }
 
-/** What an operation knows about one kind of requests. */
+/** An operation's rules for one kind of request. */
 export interface RequestRule<P extends Ports = Ports> {
   kind: RequestKind;
   /** Whether the cluster is too new for it. */
   isTooEarly(asking: Asking<P>): boolean;
-  /** Whether the creation of the cluster decides on such a request. */
+  /** Whether the code that creates the cluster handles this request. */
   isForCreation?(asking: Asking<P>): Promise<boolean>;
   caseOf(asking: Asking<P>): Case;
-  /** Whether the update goes on although members are down, because this brings them back. */
+  /** Whether the update continues although members are down, because this request brings them back. */
   mends?(review: Review, observation: Observation<P>): boolean;
   /** Throws `Refusal` if the value was used, and only a new one can bring the members back. */
   assertUnused?(asking: Asking<P>): void;
@@ -87,14 +87,17 @@ async function decide(rule: RequestRule, asking: Asking): Promise<void> {
   if (warning) review.warnings.push(warning);
 }
 
-/** The last config is not enough to remember such a value: that of the first half may be older. */
+/**
+ * Skips a request that comes too early, and records it. The previous config is not enough, because the first half's may
+ * be older.
+ */
 async function passOver(rule: RequestRule, asking: Asking): Promise<void> {
   if (await rule.isForCreation?.(asking)) return;
   const { request, review, observation } = asking;
   const entry = entryFor(review.ledger, request);
   const warning = entry ? usedWarning(entry, review.ledger) : earlyWarning(request);
   if (warning) review.warnings.push(warning);
-  // New hosts have no place for a ledger yet, and their updates have one half.
+  // New hosts cannot store a ledger yet, and their updates are not split into halves.
   if (hasKubernetes(observation)) review.early.push(request);
 }
 
@@ -103,12 +106,12 @@ function earlyWarning(request: Request): string {
   return describeProblem(requestProblem(request, { rule, fix: "Leave it out, or write a new value afterwards" }));
 }
 
-/** The snapshot or the member whose data the cluster is to get. */
+/** The snapshot or member to take the cluster's data from. */
 export function dueSource({ due }: Pick<Review, "due">): string | undefined {
   return due.restore ?? due.recover;
 }
 
-/** Writes a review into the ledger. Throws if the update ends with that. */
+/** Writes a review to the ledger. Throws if the update must stop there. */
 export async function recordReview(
   cluster: Cluster,
   { ledger: { entries }, declined, early, warnings, ends }: Review,

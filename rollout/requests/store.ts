@@ -33,7 +33,7 @@ async function load({ platform, spec }: Cluster): Promise<Ledger> {
   }
 }
 
-/** Annotations in which releases without a ledger keep the last requests, and an unfinished restore. */
+/** Annotations in which releases without a ledger stored the last requests and an unfinished restore. */
 const RESTORED = "pulumi-etcd/restored";
 const RESTORING = "pulumi-etcd/restoring";
 const REPLACED = "pulumi-etcd/replaced";
@@ -42,7 +42,7 @@ interface AnnotatedRestore extends Pick<Restore, "token" | "members"> {
   phase: "begun" | "copied" | "emptied" | "written";
 }
 
-/** The ledger with what these annotations say. */
+/** Merges these annotations into the ledger. */
 function withAnnotations(ledger: Ledger, spec: EtcdSpec, workload: LiveWorkload | undefined): Ledger {
   const { [RESTORED]: restored, [RESTORING]: restoring, [REPLACED]: replaced } = workload?.annotations ?? {};
   const known = withEarlier(ledger, [
@@ -55,7 +55,7 @@ function withAnnotations(ledger: Ledger, spec: EtcdSpec, workload: LiveWorkload 
 
 function restoreOf(spec: EtcdSpec, { token, members, phase }: AnnotatedRestore): Restore {
   if (phase === "begun") return { token, members, phase: "stopped" };
-  // The copy of the first member's data has had no trial: no image has opened it.
+  // The copy of the first member's data has had no test restore, so it has no image.
   const copy = { claim: recoveryClaimNames(spec)[0], revision: "0", image: "" };
   const staged = withoutToken(token) === memberName(spec, 0) ? copy : undefined;
   return { token, members, staged, phase: phase === "written" ? phase : "emptied" };

@@ -7,13 +7,13 @@ import { judge } from "./named-checks";
 import { type PodFields, type PodTemplate, type RestartProblems, unseenWarning } from "./pod";
 import { exceededQuotas, type Quota } from "./quotas";
 
-/** The API server's answer to a dry run: the pod as it would be, or why not. */
+/** The API server's answer to a dry run: the admitted pod, or why it was rejected. */
 export interface Answer {
   pod?: KubeObject;
   refusal?: ApiRejection;
   /** The server's message if it could not decide, as when a webhook is down. */
   failure?: string;
-  /** Whether the user may not ask. */
+  /** Whether the user lacks permission for the dry run. */
   isForbidden?: true;
 }
 
@@ -27,7 +27,7 @@ export async function dryRunPod(cluster: KubeCluster, template: PodTemplate): Pr
     return admitted ? { pod: admitted } : { isForbidden: true };
   } catch (error) {
     const { rejection, kind, message } = expected(error, "forbidden", "invalid", "not-found", "conflict", "other");
-    // A conflict means that the pod was admitted, and that its name is still taken.
+    // A conflict means that the pod was admitted, but its name is still taken.
     if (rejection?.rule === "no-dry-run" || kind === "not-found" || kind === "conflict") return {};
     return rejection ? { refusal: rejection } : { failure: message };
   }
@@ -37,17 +37,17 @@ export function isOverQuota(refusal: ApiRejection | undefined): boolean {
   return refusal?.rule === "compute-quota" || refusal?.rule === "other-quota";
 }
 
-/** What a member's restart depends on. `quotas`: absent if the user may not list them. */
+/** The inputs that decide whether a member can restart. `quotas`: undefined if the user may not list them. */
 interface Asked {
   answer: Answer;
   quotas: Quota[] | undefined;
   present: PodFields;
   next: PodFields;
-  /** Whether the program may still create what the pod names. */
+  /** Whether the program may still create the objects that the pod references. */
   isPreview: boolean;
 }
 
-/** The named check that a refusal of a dry run belongs to. */
+/** The named check that covers this dry run rejection. */
 export function checkOf(refusal: ApiRejection | undefined): CheckName {
   if (refusal?.rule === "missing-object") return "objects";
   return isOverQuota(refusal) ? "quota" : "admission";
@@ -61,7 +61,10 @@ export function admissionProblems(spec: EtcdSpec, asked: Asked): Required<Restar
   return { problems, warnings: [...ofQuotas.warnings, ...warnings] };
 }
 
-/** Every refusal counts, whatever its words. Those that say nothing about the controller's pod are the exceptions. */
+/**
+ * Every rejection is a problem, whatever its text, except those that say nothing about the pod that the controller will
+ * create.
+ */
 function dryRunProblems(spec: EtcdSpec, { answer, quotas, present, next, isPreview }: Asked): RestartProblems {
   const { refusal, failure, isForbidden } = answer;
   if (failure) {
@@ -75,14 +78,14 @@ function dryRunProblems(spec: EtcdSpec, { answer, quotas, present, next, isPrevi
     );
     return { problems: [{ ...problem, skipIf: "only dry runs fail" }] };
   }
-  // The dry run counts its pod beside the one that it replaces.
+  // In a dry run, the quota counts both the new pod and the pod that it replaces.
   if (isOverQuota(refusal)) return quotas ? {} : { warnings: [unseenWarning("quota", "list resourcequotas")] };
   if (!refusal) return isForbidden ? { warnings: [unseenWarning("admission", "create pods in a dry run")] } : {};
   const namesNew = (["serviceAccountName", "priorityClassName", "runtimeClassName"] as const).some(
     (field) => next[field] !== undefined && next[field] !== present[field],
   );
   if (refusal.rule === "missing-object" && isPreview && namesNew) return {};
-  // The members' ServiceAccount may have constraints that the user lacks; the check of OpenShift knows.
+  // The members' ServiceAccount may have SCCs that the user lacks. The OpenShift check handles that case.
   return refusal.rule === "openshift-scc" ? {} : { problems: [refusedPodProblem(spec, refusal)] };
 }
 

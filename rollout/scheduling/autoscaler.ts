@@ -4,20 +4,26 @@ import { closedBy, isSelected, requiredNodes, taintsOf } from "./nodes";
 import type { PodFields } from "./pod";
 import { meets, type NodeSelector, type Requirement } from "./selectors";
 
-/** What a node that an autoscaler adds could do for a pod. Its size and its labels are unknown, so they are taken to fit. */
+/**
+ * Predicts whether a node added by an autoscaler could run a pod. Its size and labels are unknown, so they are assumed to
+ * fit.
+ */
 
 type Labels = Record<string, string>;
 
 const MARK = /^karpenter\.sh\/|^cluster-autoscaler\.kubernetes\.io\/|ClusterAutoscaler$/;
-/** Taints that tell the state of one node, and not what its pool is for. */
+/** Taints that describe the state of one node, not the purpose of its pool. */
 const STATE = /^node\.(cloudprovider\.)?kubernetes\.io\//;
-/** Storage drivers have labels of their own for both. */
+/** Storage drivers use their own labels for zones and nodes. */
 const ZONE_KEY = /(zone|region)(-id)?$/;
 const NODE_KEY = /(^|\/)(host|node)[-_.]?(name|id)?$/i;
-/** A value of a label that no node has. */
+/** A label value that no node has. */
 const UNSEEN = "(new)";
 
-/** Whether Karpenter or the Cluster Autoscaler manages nodes of the kind that the pod asks for. The latter often leaves no marks. */
+/**
+ * Whether Karpenter or the Cluster Autoscaler manages nodes that suit the pod. The Cluster Autoscaler often leaves no
+ * trace.
+ */
 export function isAutoscaled(pod: PodFields, nodes: KubeObject[]): boolean {
   const pool = nodes.filter((node) => {
     const taints = taintsOf(node).filter(({ key = "" }) => !STATE.test(key) && !MARK.test(key));
@@ -36,7 +42,7 @@ export function namesNodes(selector: NodeSelector | undefined, nodes: KubeObject
   return openTerms(selector, nodes).length === 0;
 }
 
-/** The kinds of new nodes that both the pod's selectors and its volume allow, with the labels that decide on its spread. */
+/** The kinds of new nodes that both the pod's selectors and its volume allow, with the labels that affect its spread. */
 export function possibleNodes(pod: PodFields, volume: NodeSelector | undefined, nodes: KubeObject[]): KubeObject[] {
   const selected = Object.entries(pod.nodeSelector ?? {}).map(([key, value]) => ({
     key,
@@ -51,7 +57,7 @@ export function possibleNodes(pod: PodFields, volume: NodeSelector | undefined, 
   const unseen = Object.fromEntries(spread.map((key) => [key, UNSEEN]));
   return openTerms(volume, nodes).flatMap((ofVolume) => {
     const inZone = ofVolume.filter(({ key }) => ZONE_KEY.test(key));
-    // Only the present nodes show which zone a driver means by its own label.
+    // Only the existing nodes show which zone a driver's own label refers to.
     const known = zones.filter((zone) => inZone.every((each) => meets(zone[each.key], each)));
     const places: Labels[] = inZone.length > 0 && known.length > 0 ? known : [{}];
     return openTerms(requiredNodes(pod), nodes)
@@ -65,7 +71,7 @@ export function possibleNodes(pod: PodFields, volume: NodeSelector | undefined, 
   });
 }
 
-/** The alternatives of a selector that a new node could meet. */
+/** The terms of a selector that a new node could satisfy. */
 function openTerms(selector: NodeSelector | undefined, nodes: KubeObject[]): Requirement[][] {
   return (selector?.nodeSelectorTerms ?? [{}])
     .filter(({ matchFields = [] }) => matchFields.every((each) => meets(UNSEEN, each)))
@@ -73,7 +79,7 @@ function openTerms(selector: NodeSelector | undefined, nodes: KubeObject[]): Req
     .filter((term) => !term.some((each) => namesNode(each, nodes)));
 }
 
-/** A label identifies nodes if no two share a value, and its key says so or its values are their names. */
+/** A label identifies nodes if no two nodes share a value, and either its key suggests so or its values are node names. */
 function namesNode({ key, operator }: Requirement, nodes: KubeObject[]): boolean {
   if (operator !== "In") return false;
   const labelled = nodes.map(({ metadata }) => metadata).filter(({ labels }) => labels?.[key] !== undefined);
@@ -86,7 +92,7 @@ function zonesOf(nodes: KubeObject[]): Labels[] {
   return [...new Map(all.map((entries) => [entries.join(), Object.fromEntries(entries)])).values()];
 }
 
-/** Adds to `given` what the requirements demand; undefined if they contradict it, or each other. */
+/** Adds the labels that the requirements need to `given`; undefined if they contradict `given` or each other. */
 function labelsFor(requirements: Requirement[], given: Labels): Labels | undefined {
   const labels = { ...given };
   for (const key of new Set(requirements.map((each) => each.key))) {

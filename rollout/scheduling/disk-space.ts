@@ -7,17 +7,17 @@ import type { RestartProblems } from "./pod";
 
 /* A defragmentation writes a second copy of the database beside the first. */
 
-/** The write-ahead log grows by such files. etcd keeps five of them, and prepares the next. */
+/** The size of one write-ahead log file. etcd keeps five of them, and preallocates the next. */
 const WAL_FILE = 64e6;
 const WAL = 6 * WAL_FILE;
 
 const THRESHOLD_FLAG = /^(experimental-)?bootstrap-defrag-threshold-megabytes$/;
 
-/** A member whose disk cannot take the second copy. */
+/** A member whose disk has no space for the second copy. */
 export interface Shortage {
-  /** What it needs and has, as a clause. */
+  /** The space that it needs and has, as a clause. */
   text: string;
-  /** How to give it more, as a clause in the imperative. */
+  /** How to add space, as an imperative clause. */
   fix: string;
 }
 
@@ -47,7 +47,7 @@ export async function shortageOf(
   };
 }
 
-/** Only the kubelet knows how full a volume is, and the update may not ask it. */
+/** An estimate, because only the kubelet knows how full a volume is, and the update may not query it. */
 async function estimatedFree(
   cluster: Cluster,
   { ordinal }: LivePod,
@@ -59,13 +59,13 @@ async function estimatedFree(
   // Some drivers grow the file system only when the pod restarts.
   const sizes = [claim.status?.capacity?.storage, claim.spec?.resources?.requests?.storage, grownTo];
   const capacity = Math.max(...sizes.map((each) => quantityValue(each ?? "0") ?? 0));
-  // A young cluster has fewer files, but all of its data has gone through them.
+  // A new cluster has fewer WAL files, but all of its data has passed through them.
   const wal = Math.min(WAL, (2 + Math.floor(database / WAL_FILE)) * WAL_FILE);
-  // A folder on a node's disk has no limit, which a larger database proves.
+  // A database larger than the capacity shows that the volume is a directory on the node's disk, with no size limit.
   return database < capacity ? Math.max(0, capacity - database - wal) : undefined;
 }
 
-/** Why a member that serves would not start again with the cluster's spec: etcd exits if it cannot defragment at its start. */
+/** Why a serving member would not start again with this spec: etcd exits if it cannot defragment at startup. */
 export async function startSpaceProblem(
   cluster: Cluster,
   pod: LivePod,
@@ -81,7 +81,7 @@ export async function startSpaceProblem(
   return codedProblem("ETCD_RESTART_BLOCKED", setting.path, setting.value, rule, `Remove the key, or ${shortage.fix}`);
 }
 
-/** An estimate can be wrong, so users can skip it. A host has measured its free space. */
+/** Users can skip this check on Kubernetes, where the free space is an estimate. On hosts, it is measured. */
 export function judgeSpace(spec: EtcdSpec, problems: CodedProblem[]): Required<RestartProblems> {
   return spec.hosts ? { problems, warnings: [] } : judge(spec, "diskSpace", { problems });
 }

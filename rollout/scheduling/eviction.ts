@@ -8,7 +8,10 @@ import { type LabelSelector, selects } from "./selectors";
 interface Budget extends KubeObject {
   spec?: { selector?: LabelSelector };
   status?: { desiredHealthy?: number; expectedPods?: number; disruptionsAllowed?: number };
-  /** Number of pods that it selects. Counted only if somebody else's budget is used up although every member has its pod. */
+  /**
+   * The number of pods that it selects. Counted only if somebody else's budget is exhausted although every member has its
+   * pod.
+   */
   selected?: number;
 }
 
@@ -58,7 +61,7 @@ export function budgetProblems({ spec }: KubeCluster, all: Budget[], pod: PodObj
   );
 }
 
-/** A policy may refuse evictions, too. A budget that is only used up for the moment does not count. */
+/** A policy may also reject evictions. A budget that is only temporarily exhausted does not count. */
 export async function refusedEviction({ ports, spec }: KubeCluster, pod: string): Promise<CodedProblem[]> {
   try {
     await ports.kube.tryEviction(spec.namespace, pod);

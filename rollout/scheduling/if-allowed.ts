@@ -2,7 +2,10 @@ import { early, type KubeCluster } from "../cluster";
 import { may } from "../data";
 import type { Right } from "../ports";
 
-/** Undefined if the user lacks one of these optional rights. It asks for both at once, since a restart waits for the answer. */
+/**
+ * Returns undefined if the user lacks one of these optional permissions. The read and the permission check run in
+ * parallel, because a restart waits for the result.
+ */
 export async function ifAllowed<T>(
   cluster: KubeCluster,
   rights: Right[],

@@ -5,7 +5,10 @@ import type { LiveWorkload } from "../ports";
 import { withPatches } from "./patches";
 import type { PodTemplate } from "./pod";
 
-/** What the controllers of StatefulSets and of PetSets add to a template. Both add the same, and policies may read all of it. */
+/**
+ * What the StatefulSet and PetSet controllers add to a pod template. Both add the same fields, and policies may read any
+ * of them.
+ */
 
 /** For a workload that does not exist yet. */
 const NO_UID = "00000000-0000-0000-0000-000000000000";
@@ -15,7 +18,7 @@ export function memberPod(spec: EtcdSpec, template: PodTemplate, workload?: Live
   const { metadata, spec: fields } = withPatches(template, workload);
   const { name } = spec;
   const { kind } = spec.workload;
-  // Without `blockOwnerDeletion`, for which OpenShift demands a permission that only the controller has.
+  // Omits `blockOwnerDeletion`, for which OpenShift requires a permission that only the controller has.
   const owner = { apiVersion: WORKLOAD_API_VERSION[kind], kind, name, uid: workload?.uid ?? NO_UID, controller: true };
   // Only the controller knows the hash of a template that is yet to be set.
   const labels = { ...metadata?.labels, "controller-revision-hash": workload?.updateRevision || `${name}-0` };

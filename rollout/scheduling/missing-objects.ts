@@ -16,21 +16,21 @@ const RESOURCES = {
   PersistentVolumeClaim: { group: "", resource: "persistentvolumeclaims" },
 };
 
-/** The field of a pod that admission looks up. */
+/** The pod field through which admission looks up each kind of object. */
 const ADMITTED: Partial<Record<Reference["kind"], string>> = {
   ServiceAccount: "serviceAccountName",
   PriorityClass: "priorityClassName",
   RuntimeClass: "runtimeClassName",
 };
 
-/** The objects and keys that are certainly missing. What the deployer may not see counts as present. */
+/** The objects and keys that are definitely missing. An object that the deployer may not read counts as present. */
 export async function missingObjects(cluster: KubeCluster, references: Reference[]): Promise<CodedProblem[]> {
   return (await Promise.all(references.map((reference) => problemsOf(cluster, reference)))).flat();
 }
 
 /**
- * Before a template is written: waits for what the members' next pods name, which the program may be creating. A check of
- * Pulumi must not wait so, because no other resource begins during one.
+ * Waits for the objects that the members' next pods reference, which the program may be creating. Runs before a template
+ * is written. Do not call it from a provider's `check`, because Pulumi starts no other resource during one.
  */
 export async function awaitPodObjects(cluster: Cluster, references = memberReferences(cluster.spec)): Promise<void> {
   if (references.length === 0 || skips(cluster.spec, "objects") || !isOnKubernetes(cluster)) return;
@@ -44,8 +44,8 @@ export async function awaitPodObjects(cluster: Cluster, references = memberRefer
 }
 
 /**
- * The same at the start of an update, for what the workload does not name yet: a failure then leaves everything as it was.
- * `evenIfNew`: also for a cluster without a workload.
+ * Like `awaitPodObjects`, for references that the workload does not have yet. It runs at the start of an update, so that
+ * a failure changes nothing. `evenIfNew`: also wait if the cluster has no workload.
  */
 export async function awaitAddedPodObjects(cluster: Cluster, evenIfNew: boolean): Promise<void> {
   const wanted = memberReferences(cluster.spec);
@@ -81,7 +81,7 @@ async function problemsOf(cluster: KubeCluster, reference: Reference): Promise<C
 
 type Presence = "present" | "missing";
 
-/** A dry run needs no right to read the object. Other rules judge a pod only after these objects were looked up. */
+/** A dry run needs no permission to read the object. Admission looks these objects up before it applies its other rules. */
 async function askAdmission(cluster: KubeCluster, { kind, name }: Reference): Promise<Presence | undefined> {
   const field = ADMITTED[kind];
   if (!field) return undefined;

@@ -3,13 +3,16 @@ import { refuse } from "../cluster";
 import { type Prediction, type RestartProblems, skipAdvice } from "./pod";
 
 interface NamedCheck {
-  /** When the prediction is wrong, to follow "If". */
+  /** The case in which the prediction is wrong, worded to follow "If". */
   skipIf: string;
   /** Another name that skips this check as well. */
   partOf?: CheckName;
 }
 
-/** Every prediction about pods that can refuse an update. What protects data or the quorum is no prediction, and has no name. */
+/**
+ * Every prediction about pods that can block an update. Checks that protect data or the quorum are not predictions, and
+ * cannot be skipped.
+ */
 export const NAMED_CHECKS: Record<CheckName, NamedCheck> = {
   admission: { skipIf: "Kubernetes admits the same pod from a controller" },
   quota: { skipIf: "the quota is raised before the pods are created", partOf: "admission" },
@@ -30,7 +33,10 @@ export function skips(spec: EtcdSpec, check: CheckName): boolean {
   return skippedBy(spec, check) !== undefined;
 }
 
-/** Makes each problem say how to skip its check. If the check is skipped, its problems become warnings, and its doubts go. */
+/**
+ * Adds to each problem how to skip its check. If the check is skipped, its problems become warnings, and its own warnings
+ * are dropped.
+ */
 export function judge(
   spec: EtcdSpec,
   check: CheckName,

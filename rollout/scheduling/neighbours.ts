@@ -4,9 +4,9 @@ import type { PodFields, PodObject } from "./pod";
 import { amount, ROUNDING, requestedResources, shownAmount, sum, usage } from "./requests";
 import { selects } from "./selectors";
 
-/** The scheduler's rules that depend on other pods. Each returns why it keeps a pod from a node. */
+/** The scheduler's rules that depend on other pods. Each returns why it keeps a pod off a node. */
 
-/** Whether the pod has rules about the pods of its namespace. */
+/** Whether the pod has required anti-affinity or spread rules about pods in its namespace. */
 export function hasPodAffinity(pod: PodFields): boolean {
   return topologyKeysOf(pod).length > 0;
 }
@@ -15,7 +15,7 @@ export function topologyKeysOf(pod: PodFields): string[] {
   return [...antiAffinityOf(pod), ...constraintsOf(pod)].map(({ topologyKey }) => topologyKey);
 }
 
-/** `matchLabelKeys` would need the labels that the controller is going to add. */
+/** Ignores terms with `matchLabelKeys`, which would need the labels that the controller has yet to add. */
 function antiAffinityOf({ affinity }: PodFields) {
   const terms = affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
   return terms.filter(({ matchLabelKeys, namespaces }) => !matchLabelKeys && !namespaces);
@@ -27,7 +27,7 @@ function constraintsOf({ topologySpreadConstraints = [] }: PodFields) {
 
 export type NodeRule = (node: KubeObject) => string | undefined;
 
-/** Counts once for all nodes. `others`: the other pods of the namespace that have a node. */
+/** Counts the pods once for all nodes. `others`: the other scheduled pods in the namespace. */
 export function apartRule(pod: PodObject, nodes: KubeObject[], others: PodObject[]): NodeRule {
   const domainsOf = (among: KubeObject[], key: string): Map<string | undefined, string | undefined> =>
     new Map(among.map(({ metadata }) => [metadata.name, metadata.labels?.[key]]));
@@ -66,7 +66,7 @@ export function apartRule(pod: PodObject, nodes: KubeObject[], others: PodObject
   return (node) => [...distances, ...spreads].map((rule) => rule(node)).find(Boolean);
 }
 
-/** `others`: the other pods on the node. The scheduler evicts those of a lower priority. */
+/** `others`: the other pods on the node. The scheduler preempts those with a lower priority. */
 export function whyFull({ spec }: PodObject, node: KubeObject, others: PodObject[]): string | undefined {
   const allocatable = (node.status as { allocatable?: Record<string, string> } | undefined)?.allocatable;
   if (!allocatable) return undefined;

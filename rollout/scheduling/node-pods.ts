@@ -2,10 +2,10 @@ import type { KubeObject } from "../../manifests";
 import type { KubePort } from "../ports";
 import type { PodObject } from "./pod";
 
-/** Mostly one of the first nodes has room, and the list of all pods is long. */
+/** Usually one of the first nodes has capacity, and the list of all pods is long. */
 const SINGLE_LISTS = 10;
 
-/** The pods of all namespaces by node, for a number of requests that does not grow with the nodes that are asked about. */
+/** The pods of all namespaces by node. The number of requests is bounded, however many nodes are looked up. */
 export class NodePods {
   private readonly known = new Map<string | undefined, KubeObject[]>();
   private hasAll = false;

@@ -10,7 +10,7 @@ export interface Taint {
   effect?: string;
 }
 
-/** Of a pod, or of the config's `pod`. */
+/** The scheduling fields of a pod, or of the config's `pod`. */
 interface SchedulingRules {
   nodeSelector?: Record<string, string> | undefined;
   affinity?: { nodeAffinity?: unknown } | undefined;
@@ -28,7 +28,7 @@ export function mayReadNodes(cluster: KubeCluster): Promise<boolean> {
   return may(cluster, ...READ_NODES);
 }
 
-/** Whether the scheduler may put a member on this node, whatever runs there. */
+/** Whether the scheduler may put a member on this node, ignoring the pods that run there. */
 export function takesMembers(node: KubeObject, pod: SchedulingRules = {}): boolean {
   return isSelected(node, pod) && closedBy(node, pod) === undefined;
 }

@@ -6,8 +6,8 @@ import type { PodTemplate } from "./pod";
 type Fields = Record<string, unknown>;
 
 /**
- * A template as the user's patches will probably leave it, judging by what they have made of the present one. Without a patched
- * toleration or security context, a check would refuse a pod that Kubernetes accepts.
+ * Predicts a template after the user's patches, from how they changed the current one. Without a patched toleration or
+ * security context, a check would refuse a pod that Kubernetes accepts.
  */
 export function withPatches(next: PodTemplate, workload: LiveWorkload | undefined): PodTemplate {
   if (!workload?.declared) return next;
@@ -18,7 +18,7 @@ function templateOf({ spec }: KubeObject): unknown {
   return (spec as Fields).template;
 }
 
-/** Where both the config and a patch change a value, the config counts. */
+/** If both the config and a patch change a value, the config wins. */
 function merged(next: unknown, declared: unknown, live: unknown): unknown {
   const all = [next, declared, live].filter((each) => each !== undefined);
   const isDropped = next === undefined && declared !== undefined;
@@ -37,7 +37,7 @@ function isFields(value: unknown): value is Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Containers, volumes and variables. Mounts can share a name. */
+/** True for containers, volumes and environment variables. Volume mounts can share a name. */
 function isNamedList(value: unknown): boolean {
   if (!Array.isArray(value) || !value.every((item) => typeof item?.name === "string")) return false;
   return new Set(value.map(({ name }) => name)).size === value.length;

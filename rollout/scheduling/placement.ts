@@ -11,20 +11,20 @@ import { type PodObject, type Prediction, type RestartProblems, type Stop, skipA
 import { ROUNDING, requestedResources, usage } from "./requests";
 import { allowsNode, type NodeSelector } from "./selectors";
 
-/** A member's present pod, and the one that is to take its place. */
+/** A member's current pod, and the pod that will replace it. */
 export interface Replacement extends Stop {
   present: PodObject;
   next: PodObject;
 }
 
-/** Why a node does not take a pod. */
+/** Why a node cannot run a pod. */
 interface NodeProblem {
   node: string;
   why: string;
   fix?: string;
 }
 
-/** Of a PersistentVolume. */
+/** The fields of a PersistentVolume that limit where it can be mounted. */
 interface Reach {
   local?: object;
   nodeAffinity?: { required?: NodeSelector };
@@ -32,7 +32,7 @@ interface Reach {
 
 const NAMED_NODES = 3;
 
-/** GKE gives pods the other names, which are profiles of the same scheduler that only rank the nodes differently. */
+/** GKE sets the other two names on pods. They are profiles of the same scheduler, and only rank the nodes differently. */
 const KUBE_SCHEDULER = ["default-scheduler", "gke.io/default-scheduler", "gke.io/optimize-utilization-scheduler"];
 
 /** The nodes on which these members run; undefined if the user may not read nodes. */
@@ -69,7 +69,7 @@ export async function schedulingProblems(
 
 class Scheduler {
   readonly doubts = new Set<string>();
-  /** The next pods that have found a node. They take the place of their namesakes. */
+  /** The next pods that have been placed on a node. They replace the current pods of the same name. */
   private readonly placed: PodObject[] = [];
 
   private readonly nodePods: NodePods;
@@ -143,7 +143,7 @@ class Scheduler {
     return full ? { node: name, why: full, fix: "Make room there, or lower etcd:resources.requests" } : undefined;
   }
 
-  /** Those that hold a place on a node when `pod` is scheduled. */
+  /** The pods that occupy a node at the time when `pod` is scheduled. */
   private othersAmong(listed: KubeObject[], pod: PodObject): PodObject[] {
     const isReplaced = ({ metadata: { name, namespace } }: KubeObject): boolean =>
       [pod, ...this.placed].some(({ metadata }) => metadata.name === name && metadata.namespace === namespace);
@@ -164,7 +164,7 @@ class Scheduler {
   }
 }
 
-/** The usual case, which needs no list of nodes or pods: the next pod fits where the present one is. */
+/** The usual case, which needs no list of nodes or pods: the next pod fits on the current pod's node. */
 function canStay(replacement: Replacement, ownNodes: KubeObject[]): boolean {
   const { present, next } = replacement;
   const node = ownNodes.find(({ metadata }) => metadata.name === present.spec.nodeName);

@@ -59,21 +59,21 @@ export interface Stop {
   isEvicted: boolean;
 }
 
-/** A problem that a check foresees. `skipIf`: when to skip the check, if the problem knows better than the table. */
+/** A problem that a check predicts. `skipIf`: when to skip the check, overriding the text in `NAMED_CHECKS`. */
 export type Prediction = CodedProblem & { skipIf?: string };
 
-/** What one check has found. Problems are definite, and warnings are doubts. */
+/** The findings of one check. Problems are definite, and warnings are uncertain. */
 export interface RestartProblems {
   problems?: Prediction[];
   warnings?: string[];
 }
 
-/** The advice that ends a message of a check that the config can turn off. */
+/** The advice at the end of a message from a check that the config can skip. */
 export function skipAdvice(check: CheckName): string {
   return `add \`${check}\` to etcd:rollout.skipChecks`;
 }
 
-/** The warning of a check for which the deployer lacks a permission. */
+/** The warning for a check that the deployer lacks the permission to run. */
 export function unseenWarning(check: CheckName, right: string): string {
   const [question, how] = check === "nodes" ? ["a node takes", ""] : ["Kubernetes admits", " as stacks/rbac.yaml does"];
   return `the deployer may not ${right}, so the update cannot see whether ${question} a member's next pod before it stops the member. Grant that${how}, or ${skipAdvice(check)}`;

@@ -24,7 +24,10 @@ export function readQuotas(cluster: KubeCluster): Promise<Quota[] | undefined> {
   return ifAllowed(cluster, [right], () => cluster.ports.kube.list("v1", "ResourceQuota", namespace));
 }
 
-/** The quotas that refuse the `next` pod even when the `present` one has gone. Running pods may exceed a quota; new ones may not. */
+/**
+ * The quotas that reject the `next` pod even after the `present` one is gone. Running pods may exceed a quota; new ones
+ * may not.
+ */
 export function exceededQuotas(quotas: Quota[], present: PodFields, next: PodFields): CodedProblem[] {
   return quotas
     .filter((quota) => covers(quota, next))

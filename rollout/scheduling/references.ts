@@ -9,7 +9,7 @@ import {
 } from "../../config";
 import { renderIssuer } from "../../manifests";
 
-/** An object of the Kubernetes cluster without which a pod does not start. */
+/** A Kubernetes object that a pod needs in order to start. */
 export interface Reference {
   /** The config key with the object's name. */
   path: string;
@@ -17,13 +17,13 @@ export interface Reference {
   name: string;
   /** The keys that it must have, with the config keys that name them. */
   keys?: { path: string; key: string }[];
-  /** Whether the keys become variables, for which the `binaryData` of a ConfigMap does not count. */
+  /** Whether the keys become environment variables, which cannot come from a ConfigMap's `binaryData`. */
   isVariable?: boolean;
 }
 
 type Fields = Record<string, unknown>;
 
-/** What the config adds to the members' pods, without the objects that the cluster's own resources make. */
+/** The references that the config adds to the members' pods, except objects that the cluster's own resources create. */
 export function memberReferences(spec: EtcdSpec): Reference[] {
   const { pod = {} } = spec;
   const containers = (["initContainers", "sidecars"] as const).flatMap((key) => entries(`pod.${key}`, pod[key]));
@@ -35,13 +35,13 @@ export function memberReferences(spec: EtcdSpec): Reference[] {
     ...containers.flatMap(([path, container]) => ofVariables(path, container)),
     ...entries("pod.volumes", pod.volumes).flatMap(([path, volume]) => [
       ...source(`${path}.persistentVolumeClaim`, "PersistentVolumeClaim", volume.persistentVolumeClaim, "claimName"),
-      // The scheduler needs every claim, but the kubelet skips a volume that no container mounts.
+      // The scheduler needs every PVC, but the kubelet skips a volume that no container mounts.
       ...(mounted.includes(volume.name) ? ofFiles(path, volume) : []),
     ]),
   ].filter((reference) => !isProvided(spec, reference));
 }
 
-/** The same for the pods of Jobs. Their Secrets and their volume have checks of their own. `restores`: whether one is due. */
+/** The same for the pods of Jobs. Their Secrets and volume are checked separately. `restores`: whether a restore is due. */
 export function jobReferences(spec: EtcdSpec, restores: boolean): Reference[] {
   const { backup, jobs } = spec;
   const accounts = (path: string, place: Pick<SnapshotPlace, "s3" | "remote"> | undefined): Reference[] =>
@@ -94,7 +94,7 @@ function named(path: string, kind: Reference["kind"], name: unknown): Reference[
   return typeof name === "string" && name !== "" ? [{ path, kind, name }] : [];
 }
 
-/** Whether this package makes the object, or Kubernetes does in every namespace. */
+/** Whether this package creates the object, or Kubernetes creates it in every namespace. */
 function isProvided(spec: EtcdSpec, { kind, name }: Reference): boolean {
   const { tls, backup } = spec;
   if (kind === "ServiceAccount") return name === "default";

@@ -13,7 +13,7 @@ export interface PodResources {
   containers?: Container[];
   initContainers?: Container[];
   overhead?: Amounts;
-  /** Of the whole pod. They take the place of the sum of its containers. */
+  /** Pod-level resources, which replace the sum of the containers' resources. */
   resources?: Container["resources"];
 }
 
@@ -21,8 +21,8 @@ export interface PodResources {
 export const ROUNDING = 1e-6;
 
 /**
- * What a pod takes of a resource such as `cpu`, `limits.memory` or `pods`. Init containers run one after the other, before the
- * rest. Those with a restart policy are sidecars.
+ * A pod's usage of a resource such as `cpu`, `limits.memory` or `pods`. Init containers run one at a time, before the
+ * other containers. Init containers with a restart policy are sidecars.
  */
 export function usage(
   { containers = [], initContainers = [], overhead = {}, resources }: PodResources,
@@ -45,7 +45,7 @@ export function requestedResources({ containers = [], initContainers = [], ...po
   return [...new Set(all.flatMap(Object.keys))];
 }
 
-/** Without a dry run, the present pod shows what admission adds: sidecars, and the defaults of a LimitRange. */
+/** Without a dry run, the current pod shows what admission adds: sidecars, and the defaults of a LimitRange. */
 export function withAdditionsOf<T extends PodResources>(present: PodResources, template: T): T {
   const merged = (list: "containers" | "initContainers"): Container[] => {
     const [own = [], running = []] = [template[list], present[list]];

@@ -15,8 +15,8 @@ import { memberReferences } from "./references";
 import { withAdditionsOf } from "./requests";
 
 /**
- * Asks Kubernetes whether it would let these members stop, and start again with `next`. A member that is down already has
- * nothing to lose, and its restart may be the cure.
+ * Checks whether Kubernetes would let these members stop and start again with `next`. Skips members that are already
+ * down: they have nothing to lose, and a restart may fix them.
  */
 export async function findRestartProblems(
   cluster: KubeCluster,
@@ -35,7 +35,7 @@ export async function findRestartProblems(
     ask("quota", () => readQuotas(cluster)),
     ask("nodes", () => readOwnNodes(cluster, stops)),
     evicted ? ask("eviction", () => readBudgets(cluster)) : [],
-    // An update needs no dry run: the eviction itself answers.
+    // An update needs no dry run, because the real eviction gives the answer.
     evicted && isPreview ? ask("eviction", () => refusedEviction(cluster, evicted)) : [],
     Promise.all(stops.map(({ pod }) => cluster.get("v1", "Pod", pod.name))),
   ]);
@@ -43,18 +43,18 @@ export async function findRestartProblems(
     const present = objects[index] as PodObject | undefined;
     if (!present) return [];
     const [answer, pod] = [answers[index], coming[index]!];
-    // Whoever skips `admission` does not trust what a dry run makes of the pod.
+    // A user who skips `admission` does not trust the pod that a dry run returns.
     const admitted = skips(spec, "admission") ? undefined : answer?.pod;
     const fields = (admitted?.spec as PodFields | undefined) ?? guessed(present.spec, pod.spec);
     const metadata = { ...present.metadata, labels: admitted?.metadata.labels ?? pod.metadata?.labels };
     return [{ ...stop, answer, present, next: { ...present, metadata, spec: fields } }];
   });
   if (replacements.length === 0) return { problems: [], warnings: [] };
-  // A policy may treat each ordinal differently. Mostly it does not, so one refusal is enough.
+  // A policy may treat each ordinal differently. It usually does not, so report only the first rejection.
   const admissions: RestartProblems[] = replacements.map(({ answer, present, next }) =>
     answer ? admissionProblems(spec, { answer, quotas, present: present.spec, next: next.spec, isPreview }) : {},
   );
-  // A budget may select a single member. Mostly it selects all, so one refusal is enough.
+  // A budget may select a single member. It usually selects all, so report only the first problem.
   const blocked = replacements.flatMap((each) =>
     each.isEvicted ? budgetProblems(cluster, budgets, each.present) : [],
   );
@@ -71,7 +71,7 @@ export async function findRestartProblems(
 
 type CheckRunner = <T>(check: CheckName, read: () => Promise<T>) => Promise<T | undefined>;
 
-/** A skipped check is asked only for the warning of a preview, which is not worth a failure. */
+/** A skipped check runs only to give a warning in a preview, so its errors are ignored. */
 function checkRunnerFor({ spec }: KubeCluster, isPreview: boolean): CheckRunner {
   return async (check, read) => {
     if (!skips(spec, check)) return read();
@@ -115,7 +115,7 @@ async function whyNoNextPod(
 ): Promise<string | undefined> {
   const { template } = workload.object.spec as { template: PodTemplate };
   const stop = { pod, keepsVolume: true, isEvicted };
-  // The dry run of the whole pod tells whether the others exist.
+  // The dry run of the whole pod covers the remaining references.
   const mounted = memberReferences(cluster.spec).filter(({ keys }) => keys);
   const [{ problems }, absent] = await Promise.all([
     findRestartProblems(cluster, [stop], memberPod(cluster.spec, template, workload), false),

@@ -5,8 +5,9 @@ import type { Deletion, OfClaims, OnHosts } from "./reasons";
 const CLAIM = "PersistentVolumeClaim";
 
 /**
- * The only function that deletes data. It makes one attempt, and deletes nothing unless all of it is proven to be this cluster's,
- * and to be needed no more. Returns what is not proven now. Kubernetes keeps a deleted claim as long as a pod uses it.
+ * The only function that deletes data. It makes one attempt, and deletes nothing unless all of the data is proven to
+ * belong to this cluster and to be no longer needed. Returns what could not be proven. Kubernetes keeps a deleted PVC
+ * while a pod uses it.
  */
 export async function deleteData(deletion: Deletion): Promise<string | undefined> {
   if ("hosts" in deletion) return deleteFolders(deletion);
@@ -26,7 +27,7 @@ export async function deleteData(deletion: Deletion): Promise<string | undefined
   return undefined;
 }
 
-/** Repeats the attempt until the deadline of a step. */
+/** Retries `deleteData` until the step timeout. */
 export function awaitDeletion(deletion: OfClaims | OnHosts): Promise<void> {
   return deletion.cluster.wait(
     "ETCD_DELETION_BLOCKED",
@@ -44,7 +45,7 @@ async function deleteFolders({ reason, cluster, hosts: names }: OnHosts): Promis
   if (installed) return `${installed.name} still has its unit`;
   const doubt = reason !== "set-aside" && (await proveGivenUp(cluster, reason, names));
   if (doubt) return doubt;
-  // In a restore, the first member has a new cluster ID by now.
+  // Not checked in a restore, where the first member already has a new cluster ID.
   const isStrange = reason === "replacement" && own.some((host) => isOfOtherCluster(host, facts));
   await hosts.wipe(names, reason === "set-aside" || isStrange);
   return undefined;

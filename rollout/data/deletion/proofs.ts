@@ -8,7 +8,7 @@ import { holdsOnlyMemberData, isEmpty, readVolumes } from "../content";
 import { foreignClaims, hasOwnLabels, isFilled, isForeign } from "../ownership";
 import type { OfBackupClaim, OfClaims } from "./reasons";
 
-/** Returns what is not proven now. Throws if a claim is somebody else's, which no wait can change. */
+/** Returns what cannot be proven yet. Throws if a PVC belongs to somebody else, because waiting cannot change that. */
 export async function proveClaims(deletion: OfClaims | OfBackupClaim): Promise<string | undefined> {
   const { spec } = deletion.cluster;
   switch (deletion.reason) {
@@ -47,7 +47,7 @@ function unless(
   return `PersistentVolumeClaim ${names.join(", ")} may hold data. If you need none of it, run \`kubectl -n ${cluster.spec.namespace} delete pvc ${names.join(" ")} --wait=false\``;
 }
 
-/** If one member has a write, the others may be about to get it. */
+/** If one member has applied a write, the others may be about to receive it. */
 async function proveNeverWritten(deletion: OfClaims): Promise<string | undefined> {
   const { cluster } = deletion;
   const [workload, pods] = await Promise.all([cluster.workload(), cluster.allPods()]);
@@ -62,7 +62,7 @@ async function proveNeverWritten(deletion: OfClaims): Promise<string | undefined
   );
 }
 
-/** A restored member starts only in the phase `written`, and a learner has nothing that the voters lack. */
+/** A restored member starts only in the `written` phase, and a learner has nothing that the voters lack. */
 async function proveCopy(deletion: OfClaims): Promise<string | undefined> {
   const { cluster } = deletion;
   const workload = await cluster.workload();
@@ -73,7 +73,7 @@ async function proveCopy(deletion: OfClaims): Promise<string | undefined> {
   return unless(deletion, (claim) => isCopy && holdsOnlyMemberData(claim, workload));
 }
 
-/** The cluster itself must have the record of the request, and the data must exist elsewhere. */
+/** The request must be recorded in the cluster itself, and the data must exist elsewhere. */
 export async function proveGivenUp(
   cluster: Cluster,
   reason: "replacement" | "restore",
@@ -93,7 +93,8 @@ export async function proveGivenUp(
   }
   const { restoring } = await readLedger(cluster, workload);
   if (!isPastReturn(restoring)) return "the ledger has no restore that replaces the data";
-  // The first member gives up its data for the new one, and the others theirs only when that is written.
+  // The first member's data is deleted to make way for the restored data. The others' data is deleted only after that is
+  // written.
   const { phase, first = memberName(spec, 0) } = restoring!;
   const needed = names.find((name) => (name === first) === (phase === "written"));
   if (needed) return `the restore still needs the data of ${needed}`;

@@ -6,28 +6,29 @@ import type { Pvc } from "../claim";
 /** What is to be deleted, and why. The reason decides what must be proven first. */
 export type Deletion = OfClaims | OfBackupClaim | OnHosts;
 
-/** The config has asked to replace the member, or to replace the data of all members. */
+/** The config has requested the replacement of a member, or of all members' data. */
 type Asked = "replacement" | "restore";
 
 export interface OfClaims {
   /**
-   * `never-written`: of a first install that has not formed. `copy`: of a first restore or migration whose member has not served.
-   * `scratch`: the update has made it for a test restore, or to try a StorageClass.
+   * `never-written`: the PVCs of a first install that never formed a cluster.
+   * `copy`: the PVCs of a first restore or migration whose member has not served.
+   * `scratch`: PVCs that the update created for a test restore, or to test a StorageClass.
    */
   reason: Asked | "never-written" | "copy" | "scratch";
   cluster: KubeCluster;
-  /** As the caller has read them. A later claim of the same name stays. */
+  /** The PVCs as the caller read them. A newer PVC with the same name is not deleted. */
   claims: (KubeObject & Pvc)[];
 }
 
-/** The claim for snapshots, if it has never had a volume. */
+/** The snapshot PVC, if it has never been bound. */
 export interface OfBackupClaim extends Pick<OfClaims, "claims"> {
   reason: "unbound-backup";
   cluster: { ports: KubePorts; spec: Named };
 }
 
 export interface OnHosts {
-  /** `set-aside`: nobody has asked for it, so the data only moves to another folder. */
+  /** `set-aside`: nobody has requested a deletion, so the data is only moved to another directory. */
   reason: Asked | "set-aside";
   cluster: HostsCluster;
   hosts: string[];

@@ -26,7 +26,7 @@ interface Unformed {
   volumes: Volume[];
 }
 
-/** Throws `Refusal` if a volume is in the way, and may have data. */
+/** Finds a failed install that must start over. Throws `Refusal` if it would have to delete a volume that may hold data. */
 export async function findAttempt(
   wanted: KubeCluster,
   request: UpdateRequest,
@@ -41,7 +41,7 @@ export async function findAttempt(
   const found = await readUnformed(cluster);
   if (!found) return undefined;
   const { workload, founders, volumes } = found;
-  // A first half that is new, because the correction adds TLS, has no previous spec. That is no takeover.
+  // If the corrected config adds TLS, the first half is a new resource and has no previous spec. That is not an adoption.
   const recorded = previous ?? (request.isUnrecorded === false ? spec : undefined);
   if (workload && checkOwnership(cluster.spec, request, workload, recorded).length > 0) return undefined;
   const ofClaims = workload && otherStorageKey(workload, spec);
@@ -53,12 +53,12 @@ export async function findAttempt(
   return { cluster, workload, discarded, isReplaced: moved || ofClaims !== undefined };
 }
 
-/** Whether nothing shows that the members have ever had a leader. */
+/** Whether there is no sign that the members have ever had a leader. */
 export async function isUnformed(cluster: KubeCluster): Promise<boolean> {
   return (await readUnformed(cluster)) !== undefined;
 }
 
-/** Whether there is neither a workload, nor a volume on which a member was seen. */
+/** Whether there is no workload, and no volume on which a member has been seen running. */
 export async function isVacant(cluster: KubeCluster): Promise<boolean> {
   const read = async (): Promise<boolean> =>
     !(await cluster.workload()) && !(await readClaims(cluster)).some(({ claim }) => isVerified(claim));
@@ -79,14 +79,14 @@ async function readUnformed(cluster: KubeCluster): Promise<Unformed | undefined>
     if ((await readLedger(cluster, workload)).restoring) return undefined;
     return { workload, founders, volumes };
   };
-  // The checks that follow name the missing permission, or kind of workload.
+  // Later checks report the missing permission or the missing workload kind.
   return read().catch(tolerate("forbidden", "not-found"));
 }
 
-/** Keys that only say how the update runs. */
+/** Config keys that affect only how the update runs, not the members. */
 const NOT_OF_MEMBERS = /^(rollout\.\w*(Timeout|skipChecks)|protect)/;
 
-/** An unchanged config leaves the members alone: they may only be slow. */
+/** Whether the config has changed since the attempt. If not, leave the members alone: they may just be slow. */
 async function isOutdated(
   cluster: KubeCluster,
   request: UpdateRequest,

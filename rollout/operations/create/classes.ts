@@ -11,7 +11,7 @@ import {
   readClaim,
 } from "../../data";
 
-/** Names the StorageClasses that a new cluster lacks. That is no refusal, because the same program may create them. */
+/** Warns about missing StorageClasses for a new cluster. It does not refuse, because the same program may create them. */
 export async function classWarnings(cluster: KubeCluster): Promise<string[]> {
   const backups = ownBackupVolume(cluster.spec);
   const [ofMembers, ofBackups] = await Promise.all([
@@ -22,7 +22,7 @@ export async function classWarnings(cluster: KubeCluster): Promise<string[]> {
   return [...(isProvided ? [] : ofMembers), ...ofBackups].map(describeProblem);
 }
 
-/** Volumes that are made in advance need no StorageClass. */
+/** Pre-provisioned volumes need no StorageClass. */
 async function hasVolume(cluster: KubeCluster): Promise<boolean> {
   const { className = "", size } = cluster.spec.storage;
   const claim = await readClaim(cluster, 0);

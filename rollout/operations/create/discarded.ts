@@ -18,9 +18,9 @@ import type { LiveWorkload } from "../../ports";
 /** The corrected config, and the keys in which it differs from the failed attempt. */
 export interface Correction {
   spec: EtcdSpec;
-  /** It asks for other volumes. */
+  /** The changed key that requires different PVCs. */
   ofClaims: string | undefined;
-  /** It does not fit what etcd writes to a volume when it first starts. */
+  /** The changed key that conflicts with what etcd writes to a volume on its first start. */
   ofData: string | undefined;
 }
 
@@ -32,7 +32,7 @@ export function otherStorageKey(workload: LiveWorkload, spec: EtcdSpec): string 
   return hasOutdatedClaimMetadata(workload, spec) ? "commonMetadata" : undefined;
 }
 
-/** `founders`: the list with which the members were to begin. */
+/** `founders`: the ETCD_INITIAL_CLUSTER of the failed attempt. */
 export function otherDataKey(tried: EtcdSpec, founders: string, spec: EtcdSpec): string | undefined {
   if (tried.name !== spec.name) return "name";
   if (tried.namespace !== spec.namespace) return "namespace";
@@ -44,40 +44,40 @@ export function otherDataKey(tried: EtcdSpec, founders: string, spec: EtcdSpec):
   return founders.includes("=https:") === wanted.includes("=https:") ? "clusterDomain" : "tls";
 }
 
-/** The claims of a failed attempt that are made again. Throws `Refusal` if one is in the way, and may have data. */
+/** The PVCs of a failed attempt to recreate. Throws `Refusal` if one must be deleted but may hold data. */
 export async function discardedVolumes(
   cluster: KubeCluster,
   workload: LiveWorkload | undefined,
   volumes: Volume[],
   { spec, ofClaims, ofData }: Correction,
 ): Promise<Volume[]> {
-  // Whoever makes a claim in advance chooses its class and size.
+  // A pre-created PVC keeps the class and size that its creator chose.
   const isUnfit = ({ claim }: Volume): boolean =>
     isMadeBy(claim, workload) &&
     (ofClaims === "storage.class" || isMisplaced(claim, spec.storage) || asksOtherSize(claim, spec.storage.size));
   const isBegun = ({ content, ordinal }: Volume): boolean =>
     !["untouched", "no-volume"].includes(content) || ordinal >= spec.replicas;
-  // Under another name, the members get other claims, and somebody else's can stay as they are.
+  // With a new name or namespace, the members get different PVCs, so somebody else's PVCs can stay.
   const isLeftBehind = ({ claim }: Volume): boolean =>
     (ofData === "name" || ofData === "namespace") && isForeign(claim, cluster.spec);
   const isInTheWay = (volume: Volume): boolean =>
     Boolean((ofClaims && isUnfit(volume)) || (ofData && isBegun(volume) && !isLeftBehind(volume)));
   const inTheWay = volumes.filter(isInTheWay);
   const unproven = inTheWay.filter((volume) => !isEmpty(volume, workload) && !isGoing(volume));
-  // The printed commands stop the pods, and with them ends the proof for the other volumes.
+  // The printed commands stop the pods, and without their pods the other volumes can no longer be proven empty.
   const byHand = volumes.filter((volume) =>
     isInTheWay(isUnbound(volume.claim) ? volume : { ...volume, content: "unknown" }),
   );
   if (unproven.length > 0) refuse([unprovenProblem((ofClaims ?? ofData)!, cluster.spec, workload, unproven, byHand)]);
   const rights = await volumeRightsProblems(cluster, ["delete"]);
   refuse(inTheWay.length > 0 ? rights : []);
-  // A volume may be in a zone that the corrected config excludes.
+  // Also recreate unused volumes, which may be in a zone that the corrected config excludes.
   const isSpare = (volume: Volume): boolean =>
     rights.length === 0 && isEmpty(volume, workload) && volume.content !== "unformed";
   return volumes.filter((volume) => inTheWay.includes(volume) || isSpare(volume) || isGoing(volume));
 }
 
-/** Whether the claim is being deleted: by an interrupted update, or by a person. */
+/** Whether an interrupted update or a user has begun to delete the PVC. */
 function isGoing({ claim }: Volume): boolean {
   return claim.metadata.deletionTimestamp !== undefined;
 }
@@ -91,7 +91,7 @@ function unprovenProblem(
 ): CodedProblem {
   const claims = namesOf(volumes);
   const commands = [
-    // Otherwise the controller would make the same claims again.
+    // Scale down first, or the controller would recreate the same PVCs.
     ...(workload ? [`\`kubectl -n ${namespace} scale ${workload.kind.toLowerCase()} ${name} --replicas=0\``] : []),
     `\`kubectl -n ${namespace} delete pvc ${namesOf(byHand).join(" ")}\``,
   ];

@@ -30,8 +30,9 @@ export type { Attempt } from "./types";
 export { startOver };
 
 /**
- * Makes what the first members need before there is a workload. A cluster whose data comes from elsewhere gets its
- * workload, too, without members. `planNewCluster` has planned that. The input: what the trust bundle will hold.
+ * Creates what the first members need before the workload exists. If the data comes from a restore or migration, it also
+ * creates the workload, with zero replicas. `planNewCluster` plans this action. The input is the final content of the
+ * trust bundle.
  */
 export const prepareNewCluster: KubeAction<Trust | undefined> = {
   needsKubernetes: true,
@@ -49,8 +50,8 @@ export const prepareNewCluster: KubeAction<Trust | undefined> = {
 };
 
 /**
- * The preview of a cluster without a workload: it is new, or somebody deleted that. There are no steps before Pulumi creates
- * it, unless the cluster gets its data from elsewhere.
+ * Plans a cluster that has no workload, because it is new or somebody has deleted the workload. No steps precede Pulumi's
+ * creation of the workload, unless the data comes from a restore or migration.
  */
 export async function planNewCluster(planning: Planning<KubePorts>): Promise<Part> {
   const { previous } = planning;

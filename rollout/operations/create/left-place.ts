@@ -6,7 +6,7 @@ import type { KubePorts } from "../../ports";
 import { findSeeded } from "./seeded";
 import { clear } from "./start-over";
 
-/** Removes a seeded attempt that has another name, namespace or kind of workload than `wanted`. */
+/** Removes a seeded attempt (see seeded.ts) whose name, namespace or workload kind differs from `wanted`. */
 export async function clearLeftPlace(
   ports: KubePorts,
   left: EtcdSpec,

@@ -15,20 +15,24 @@ import {
 import { tolerate } from "../../ports";
 
 /*
- * A new cluster may find claims under the names of its own: those of an uninstalled chart, of a destroyed attempt, or of a person
- * who has made them in advance. Nothing proves what they hold, so the members start on them, and no update deletes them unasked.
+ * A new cluster may find that PVCs with its names already exist, left by an uninstalled chart or a destroyed attempt, or
+ * created in advance by a user. Their content is unknown, so the members start on them, and no update deletes them unless
+ * asked to.
  */
 
-/** Needs only name and namespace, so that a first preview warns even if it cannot plan yet. */
+/** Needs only the name and namespace, so that a first preview can warn even if it cannot plan yet. */
 export async function foreignClaimsWarning(cluster: KubeCluster): Promise<string | undefined> {
-  // The checks of the rollout name a missing permission.
+  // The Rollout resource's checks report a missing permission.
   const claims = (await readClaims(cluster).catch(tolerate("forbidden"))) ?? [];
   const names = namesOf(claims.filter(({ claim }) => isForeign(claim, cluster.spec)));
   if (names.length === 0) return undefined;
   return `the members would write to PersistentVolumeClaim ${names.join(", ")}, which this cluster has not made. It will not serve data that another installation has left there. To bring that data along, start the former etcd again, choose another etcd:name, and set etcd:migrate (docs/migrate.md). If you have made the claims for this cluster, there is nothing to do`;
 }
 
-/** What the plan of a new cluster says of the others. `isRetry`: whether an earlier attempt may have made them. */
+/**
+ * Notes and warnings on leftover PVCs, for the plan of a new cluster. `isRetry`: whether an earlier attempt may have
+ * created them.
+ */
 export async function leftoverVolumeNotes(
   cluster: KubeCluster,
   isRetry: boolean,
@@ -55,7 +59,10 @@ export async function leftoverVolumeNotes(
   };
 }
 
-/** For members that do not form a cluster. A claim ends with its pod, and the controller then makes both again. */
+/**
+ * Advice for members that fail to form a cluster. A deleted PVC stays until its pod is deleted, and the controller then
+ * recreates both.
+ */
 export async function leftVolumeAdvice(cluster: KubeCluster): Promise<string[]> {
   const { spec } = cluster;
   const left = await readLeft(cluster);

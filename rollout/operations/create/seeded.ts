@@ -27,15 +27,16 @@ import { otherStorageKey } from "./discarded";
 import type { Attempt, Seed } from "./types";
 
 /*
- * A first install with `backup.restore` or `migrate` is seeded: its data comes from elsewhere. The update creates its workload
- * itself, and Pulumi learns of it only once all members run. Until the first member serves, the volumes hold nothing but copies.
+ * A first install with `backup.restore` or `migrate` is "seeded": it starts with existing data. The update creates the
+ * workload itself, and Pulumi records it only once all members run. Until the first member serves, the volumes hold only
+ * copies.
  */
 
 const ANSWER_MS = 30_000;
 
 /**
- * The seeded attempt in the place of `cluster`, if `wanted` changes a key that is fixed in it. Throws `Refusal` if its volumes may
- * have more than copies. Only for a cluster whose workload Pulumi does not know.
+ * Finds a seeded attempt under the name and namespace of `cluster`, if `wanted` changes one of its immutable keys. Throws
+ * `Refusal` if its volumes may hold more than copies. Call it only if the workload is not in Pulumi's state.
  */
 export async function findSeeded(
   cluster: KubeCluster,
@@ -43,7 +44,7 @@ export async function findSeeded(
   wanted: EtcdSpec,
 ): Promise<Attempt | undefined> {
   const { spec } = cluster;
-  // The checks that follow name the missing permission, or kind of workload.
+  // Later checks report the missing permission or the missing workload kind.
   const workload = await cluster.workload().catch(tolerate("forbidden", "not-found"));
   if (!workload || isBeingDeleted(workload) || !isOurs(workload.annotations[OWNER] ?? "", claim)) return undefined;
   const key = movedKey(spec, wanted) ?? otherStorageKey(workload, wanted) ?? otherDomainKey(workload, wanted);
@@ -52,12 +53,12 @@ export async function findSeeded(
   const isMigration = !restoring && !isMigrated(workload, spec);
   if (!isMigration && restoring?.members !== 0 && !spec.backup?.restore) return undefined;
   const [pods, claims] = await Promise.all([cluster.allPods(), readClaims(cluster)]);
-  // All members have run, so this is a cluster like any other.
+  // All members have run, so this is an ordinary cluster, not a failed attempt.
   if (!restoring && claims.filter((each) => isVerified(each.claim)).length >= spec.replicas) return undefined;
   const seed = isMigration
     ? await migrationSeed(cluster, workload, claims)
     : await restoreSeed(cluster, workload, restoring, claims, workload.replicas + pods.length);
-  // The checks that follow say why the old members do not answer.
+  // Later checks report why the old members do not answer.
   if (seed === "silent" && !movedKey(spec, wanted) && workload.replicas === 0) return undefined;
   if (typeof seed === "string") {
     refuse([(isMigration ? joinedProblem : servedProblem)(key, spec, claims)]);
@@ -80,7 +81,7 @@ function otherDomainKey({ object }: LiveWorkload, { clusterDomain }: EtcdSpec): 
   return advertised && advertised[1] !== clusterDomain ? "clusterDomain" : undefined;
 }
 
-/** The ledger gets the phase `written` before the first member starts. `pods`: how many exist or are asked for. */
+/** The ledger reaches the `written` phase before the first member starts. `pods`: how many exist or are requested. */
 async function restoreSeed(
   cluster: KubeCluster,
   workload: LiveWorkload,
@@ -98,7 +99,7 @@ async function restoreSeed(
   return { trials: trials.filter((each) => each !== undefined) };
 }
 
-/** A learner has only what the voters have sent to it. */
+/** A learner holds only a copy of the voters' data. */
 async function migrationSeed(
   cluster: KubeCluster,
   workload: LiveWorkload,
@@ -112,16 +113,19 @@ async function migrationSeed(
   if (!members) return "silent";
   const own = members.filter((member) => ordinalInAnyDomain(spec, member) !== undefined);
   if (own.length > 1 || own.some(({ isLearner }) => !isLearner)) return "unproven";
-  // The mark precedes the promotion, so a member that is not listed any more may have voted.
+  // The PVC is annotated before the promotion, so a member that is no longer listed may have been a voter.
   if (first && isVerified(first) && own.length === 0) return "unproven";
-  // `migrate` may name another StatefulSet by now than the one that has the learner.
+  // `migrate` may have been changed to name a different StatefulSet from the one that the learner joined.
   const bootstrap = await cluster.platform.members.bootstrap!(spec);
   const isSameEtcd = members.some(({ peerUrls }) => bootstrap?.ETCD_INITIAL_CLUSTER?.includes(peerUrls[0]!));
   if (own.length === 0 && workload.replicas > 0 && !isSameEtcd) return "unproven";
   return { learner: own[0] && { id: own[0].id, name: memberName(spec, 0) } };
 }
 
-/** One late answer must not end in the advice to give a migration up. Without a pod, no such advice follows. */
+/**
+ * Retries, so that one slow answer does not lead to the advice to abort the migration. Without a pod, that advice is
+ * never given.
+ */
 async function listMembers(cluster: KubeCluster, { replicas }: LiveWorkload): Promise<Member[] | undefined> {
   if (replicas === 0) return cluster.members([]).catch(tolerate("no-answer"));
   const ask = async () => ({ done: await cluster.members([]) });

@@ -11,7 +11,7 @@ import { renderStage } from "../../restarts";
 import { deleteRestoreClaims } from "../restore";
 import type { Attempt, Seed } from "./types";
 
-/** Clears a failed attempt away. The rest of the update then creates the cluster as if it were new. */
+/** Removes a failed attempt. The rest of the update then creates the cluster as if it were new. */
 export const startOver: KubeAction<Attempt> = {
   needsKubernetes: true,
   readOnly: "skip",
@@ -23,25 +23,27 @@ export const startOver: KubeAction<Attempt> = {
 
 export async function clear(attempt: Attempt, journal: Journal): Promise<void> {
   const { cluster, seed } = attempt;
-  // The pod of a Job keeps its claims.
+  // A Job's pod blocks the deletion of its PVCs.
   if (seed?.trials) await deleteRestoreClaims(cluster, recoveryClaimNames(cluster.spec));
   await stop(attempt);
   if (seed?.learner) await removeLearner(cluster, seed.learner);
-  // It goes last, because the next update finds the attempt by it.
+  // Delete the workload last, because the next update needs it to find the attempt.
   if (seed) await deleteWorkload(attempt);
   for (const step of stepsOf(attempt)) journal.note(step, "UpdateDatabase");
 }
 
 async function stop({ cluster, workload, discarded, seed }: Attempt): Promise<void> {
   const claims = discarded.map(({ claim }) => claim);
-  // The claims come first, because the proof that they are empty ends with the pods. That of a copy does not.
+  // Delete the PVCs first, because only their pods can prove that they are empty. Proving that a PVC is a copy needs no
+  // pod.
   if (!seed) await awaitDeletion({ reason: "never-written", cluster, claims });
   const reason = seed?.learner ? "learner" : "never-formed";
   if (workload) await awaitStop(cluster, "the members to stop", { reason, ...scaling(workload, 0, SCALE_MANAGER) });
   await cluster.wait("ETCD_DELETION_BLOCKED", "the pods and claims of the failed attempt to be gone", async () => {
     const pods = workload ? (await cluster.allPods()).map(({ name }) => name) : [];
     if (pods.length > 0) return `the pods ${pods.join(", ")} are still there`;
-    // The controller makes a claim again at once for a pod that has no node yet. It goes, too, unless it has a volume by now.
+    // The controller immediately recreates the PVC of an unscheduled pod. Delete that PVC too, unless it is already
+    // bound.
     const left = (await readVolumes(cluster, [], 0)).filter((now) =>
       discarded.some(
         ({ ordinal, claim }) =>
@@ -81,7 +83,10 @@ function discardSteps(volumes: Pick<Volume, "claim">[]): PlanStep[] {
   return volumes.length > 0 ? [{ kind: "discard-claims", claims: namesOf(volumes) }] : [];
 }
 
-/** Pulumi does not wait for the deletion, and could not create a workload of the same name right afterwards. */
+/**
+ * Deletes a workload that Pulumi replaces. Pulumi does not wait for the deletion, so it would fail to create one of the
+ * same name.
+ */
 export async function deleteReplaced({ spec }: Cluster, attempt: Attempt): Promise<void> {
   if (attempt.workload && attempt.isReplaced && !isMoved(attempt.cluster.spec, spec)) await deleteWorkload(attempt);
 }
@@ -94,8 +99,8 @@ async function deleteWorkload({ cluster, workload }: Attempt): Promise<void> {
 }
 
 /**
- * Gives the workload the corrected template. Its members start only when Pulumi has recorded the config, so that an interrupted
- * update cannot leave a running cluster whose state has another one.
+ * Sets the corrected template on the workload. The members start only after Pulumi has recorded the config, so that an
+ * interrupted update cannot leave a running cluster that differs from the config in the state.
  */
 export async function setStoppedWorkload(running: Running, { cluster, workload, isReplaced }: Attempt): Promise<void> {
   if (!workload || isReplaced) return;
@@ -105,11 +110,11 @@ export async function setStoppedWorkload(running: Running, { cluster, workload, 
   await cluster.retry("the fields to be shared", () => shareFields(cluster.ports, cluster.spec));
   await awaitStop(cluster, "the template to be set", { reason: "never-formed", scaled: manifest, replicas: 0 });
   await awaitTemplate(cluster);
-  // Pulumi cannot change a field that has a second owner.
+  // Release `replicas`, because Pulumi cannot change a field that has a second manager.
   await scale(cluster, workload, undefined);
 }
 
-/** Pulumi writes the workload only if its own state differs, so the members may still be stopped. */
+/** Pulumi applies the workload only if it differs from Pulumi's state, so the members may still be stopped. */
 export async function startMembers(cluster: KubeCluster): Promise<void> {
   const workload = await cluster.retry("the workload to be read", () => cluster.workload());
   if (workload?.replicas === 0) await scale(cluster, workload, cluster.spec.replicas);
@@ -117,7 +122,7 @@ export async function startMembers(cluster: KubeCluster): Promise<void> {
 
 const SCALE_MANAGER = "pulumi-etcd-start-over";
 
-/** For a workload without pods. Without a number, it gives up the ownership of the field. */
+/** Scales a workload that has no pods. If `replicas` is undefined, it releases ownership of the field. */
 function scale(cluster: KubeCluster, { object }: LiveWorkload, replicas: number | undefined): Promise<unknown> {
   const { apiVersion, kind } = object;
   const metadata = { name: cluster.spec.name, namespace: cluster.spec.namespace };

@@ -6,7 +6,7 @@ import { ANY_FAILURE, isFailure, type LivePod, tolerate } from "../../ports";
 import { CannotStart, isFailing } from "../../restarts";
 import { leftVolumeAdvice } from "./left-volumes";
 
-/** Gives the timeout of a cluster's first start its cause, and the keys that can end it. */
+/** Explains a timeout of the cluster's first start: the cause, and the config keys that can fix it. */
 export async function explainStartTimeout(cluster: KubeCluster, error: unknown): Promise<unknown> {
   const isOverdue = error instanceof DeadlineError && error.failureCode === "ETCD_MEMBER_NOT_READY";
   if (!isOverdue || isFailure(error.cause, "unreached")) return error;
@@ -19,7 +19,7 @@ async function causeOf(cluster: KubeCluster, timeout: string): Promise<string | 
   const pods = await cluster.pods();
   if (pods.length === 0) return `${timeout}\n${withoutPods(cluster)}`;
   const volumes = (await readClaims(cluster)).filter(({ ordinal }) => ordinal < cluster.spec.replicas);
-  // Many classes make a volume only when its pod has a node.
+  // Many StorageClasses provision a volume only after its pod is scheduled.
   const waits = (pod: LivePod | undefined): boolean => pod !== undefined && pod.failure?.kind !== "node";
   const unbound = volumes.filter(
     ({ claim, ordinal }) => isUnbound(claim) && waits(pods.find((pod) => pod.ordinal === ordinal)),

@@ -3,23 +3,23 @@ import type { KubeCluster } from "../../cluster";
 import type { Volume } from "../../data";
 import type { LiveWorkload } from "../../ports";
 
-/** What is left of a cluster that has never formed, if the config asks for something else now. See docs/adr/0030. */
+/** What is left of a cluster that never formed, if the config has changed since. See docs/adr/0030. */
 export interface Attempt {
-  /** With the name and namespace that it had. */
+  /** Has the name and namespace of the attempt. */
   cluster: KubeCluster;
   workload?: LiveWorkload | undefined;
-  /** The claims that are made again. */
+  /** The PVCs to recreate. */
   discarded: Volume[];
-  /** Whether the workload differs in what Kubernetes cannot change, so that Pulumi must replace it. */
+  /** Whether an immutable field of the workload changes, so that Pulumi must replace it. */
   isReplaced: boolean;
-  /** Present if its data was to come from elsewhere. */
+  /** Present if the data was to come from a restore or migration. */
   seed?: Seed;
 }
 
-/** What a seeded attempt has besides the members' claims. */
+/** What a seeded attempt leaves behind besides the members' PVCs. */
 export interface Seed {
-  /** The claims of a restore's trial; absent in a migration. */
+  /** The PVCs of test restores; absent in a migration. */
   trials?: KubeObject[];
-  /** The first member, as the old etcd lists it. */
+  /** The first new member, as listed by the old cluster. */
   learner?: { id: string; name: string } | undefined;
 }

@@ -20,7 +20,7 @@ import { doneFor, maintenanceState, needsAlarms, type Task } from "./plan";
 import { writeProgress } from "./progress";
 import { readStorage } from "./storage";
 
-/** The members at one moment, at which all of them are healthy. */
+/** One observation of the members, all of which are healthy. */
 interface Observed {
   pods: LivePod[];
   health: HealthCheck;
@@ -28,11 +28,11 @@ interface Observed {
 }
 
 /**
- * Compacts the history and defragments the members, one at a time: observes the cluster, does the next step, and repeats
- * this until no step is left. The alarm NOSPACE does not stop it.
+ * Compacts the history and defragments the members, one at a time. It observes the cluster, runs the next step, and
+ * repeats until no step is left. The NOSPACE alarm does not stop it.
  */
 export class Defragmentation {
-  /** The members that are defragmented; absent as long as the history is not compacted. */
+  /** The members that have been defragmented; undefined until the history is compacted. */
   private defragmented: string[] | undefined;
   private announced: MaintenanceStep | undefined;
 
@@ -45,7 +45,7 @@ export class Defragmentation {
   async run(): Promise<void> {
     const read = async () => ({ done: await doneFor(this.cluster, this.task) });
     this.defragmented = await this.cluster.wait("ETCD_KUBE_ERROR", "the progress to be read", read);
-    // The member of a killed update may still be at it.
+    // A member may still be running a defragmentation that a killed update started.
     while (
       await this.cluster.wait(
         "ETCD_QUORUM_AT_RISK",
@@ -59,7 +59,7 @@ export class Defragmentation {
       await changeLedger(this.cluster, (ledger) => withEntry(ledger, { kind: "defragment", value }));
   }
 
-  /** Does the next step. If it fails, the members are observed again before it is repeated. */
+  /** Runs the next step. If it fails, the members are observed again before it is retried. */
   private async next(): Promise<{ done: boolean } | string> {
     const look = await this.look();
     if (typeof look === "string") return look;
@@ -83,7 +83,7 @@ export class Defragmentation {
     return { pods, health, state: maintenanceState(this.cluster.spec, observed, this.task) };
   }
 
-  /** Returns what there is to wait for; undefined if the step is done. */
+  /** Returns what to wait for, or undefined if the step is done. */
   private async perform(step: MaintenanceStep, look: Observed): Promise<string | undefined> {
     switch (step.kind) {
       case "compact":
@@ -124,7 +124,10 @@ export class Defragmentation {
     await this.keep([]);
   }
 
-  /** The call waits for one member. The others need about the same time, during which their databases shrink. */
+  /**
+   * The compaction call waits for only one member. The others take about as long, so wait until their size in use stops
+   * shrinking.
+   */
   private async awaitCompaction(pods: LivePod[], deadlineMs: number): Promise<void> {
     let before: number[] = [];
     const look = async () => {
@@ -147,7 +150,7 @@ export class Defragmentation {
     await assertFreeSpace(this.cluster, pod, before);
     const answer = async () => {
       await this.renewLease();
-      // etcd 3.5 tells the size meanwhile.
+      // etcd 3.5 reports its size even during a defragmentation.
       if (failure && (await this.cluster.publicStatus(pod)).activity === "defragmenting") return "it still defragments";
       return { done: await this.cluster.storage(pod) };
     };
@@ -159,7 +162,7 @@ export class Defragmentation {
       (error) => expected(error, ...ANY_FAILURE),
     );
     if (failure?.isDiskFull) throw diskFull(this.cluster, member);
-    // If the call times out or its connection breaks, the member goes on, and answers when it is done.
+    // If the call times out or the connection breaks, the member keeps defragmenting, and answers when it is done.
     const after = await this.cluster.wait(
       "ETCD_NO_ANSWER",
       `${member} to answer again`,
@@ -174,7 +177,7 @@ export class Defragmentation {
     return `database ${bytes(before.size)} -> ${bytes(after.size)}`;
   }
 
-  /** etcd would raise the alarm again at the next write if a database still had its maximum size. */
+  /** etcd would raise the alarm again on the next write if any database were still at its quota. */
   private async disarm({ pods }: Observed): Promise<void> {
     const { etcd } = this.cluster.ports;
     const all = await readStorage(this.cluster, pods);
@@ -188,7 +191,7 @@ export class Defragmentation {
     await this.cluster.askAny(pods, (address) => etcd.disarm(address, NO_SPACE, CALL_DEADLINE_MS));
   }
 
-  /** Keeps the progress where the next update finds it if this one is killed. */
+  /** Stores the progress, so that the next update can resume if this one is killed. */
   private async keep(members: string[]): Promise<void> {
     this.defragmented = members;
     const { token } = this.task;
@@ -201,7 +204,7 @@ export class Defragmentation {
     return this.cluster.spec.rollout.stepTimeoutSeconds * 1000;
   }
 
-  /** Calls to members alone do not renew it, and some of them take minutes. */
+  /** Calls to members do not renew the Lease, and some of them take minutes. */
   private async renewLease(): Promise<void> {
     await this.cluster.pods();
   }

@@ -7,12 +7,12 @@ import { raisesQuota } from "../../restarts";
 import { Defragmentation } from "./defragmentation";
 import { readStorage } from "./storage";
 
-/** Ends the alarm NOSPACE once all members run with a larger quota. etcd never ends it by itself. */
+/** Disarms the NOSPACE alarm once all members run with a larger quota. etcd never disarms it by itself. */
 export const disarm: Operation<true> = {
   readOnly: "assume",
 
   async due(update) {
-    // Restored data comes without alarms.
+    // Restored data has no alarms.
     return raisesQuota(update.request.spec, update.previous) && !(await update.look()).hasOtherData ? true : undefined;
   },
 

@@ -2,9 +2,15 @@ import { type Cluster, FatalError } from "../../cluster";
 import type { LivePod, MemberStorage } from "../../ports";
 import { shortageOf, skips } from "../../scheduling";
 
-/* A defragmentation that runs out of space leaves its partial copy behind, so the disk stays full. It must not be tried, or repeated. */
+/*
+ * A defragmentation that runs out of space leaves a partial copy that keeps the disk full, so never start or retry one
+ * that does not fit.
+ */
 
-/** Why a member is not defragmented, and the ways out; undefined if it has room. `grownTo`: see `shortageOf`. */
+/**
+ * Why a member lacks the free space to be defragmented, and the fix; undefined if it has enough. `grownTo`: see
+ * `shortageOf`.
+ */
 export async function whyNoDiskSpace(
   cluster: Cluster,
   pod: LivePod,
@@ -17,7 +23,7 @@ export async function whyNoDiskSpace(
   return `${shortage.text}. To defragment it, ${shortage.fix}${cluster.spec.hosts ? "" : skip}`;
 }
 
-/** For the member's turn: only the compaction before it shows how large the copy is. */
+/** Runs right before the member is defragmented, because the size of the copy is known only after the compaction. */
 export async function assertFreeSpace(cluster: Cluster, pod: LivePod, storage: MemberStorage): Promise<void> {
   const why = await whyNoDiskSpace(cluster, pod, storage);
   if (why) throw new FatalError("ETCD_VOLUME_UNAVAILABLE", `${pod.name} is not defragmented: ${why}`);

@@ -25,10 +25,10 @@ export const defragment: Operation<MaintenancePlan> = {
     const { request, review, previous } = update;
     const { observation } = await update.look();
     const { defragment: token, ...others } = review.due;
-    // The data need not fit a quota that is about to rise. `disarm` ends the alarm then.
+    // If the quota is about to be raised, the data need not fit the old one, and the `disarm` operation clears the alarm.
     const disarms = !raisesQuota(request.spec, previous);
     if (token !== undefined) return planMaintenance(observation, request.spec, { token, disarms });
-    // A preview cannot know the databases of members that this update gives their data.
+    // A preview cannot know the database sizes of members whose data this update replaces.
     return previous && Object.keys(others).length === 0 ? planAbove(observation, request.spec) : undefined;
   },
 
@@ -47,7 +47,7 @@ export const defragment: Operation<MaintenancePlan> = {
 export async function mentionFreeSpace(planning: Planning): Promise<Part> {
   const { observation } = await planning.live();
   const { cluster, pods } = observation;
-  // A new token defragments every member, after a compaction that may make the room.
+  // A new token defragments every member, but after a compaction, which may make the copy fit.
   const hasToken = planning.review.due.defragment !== undefined;
   const warnings = hasToken ? [] : await shortageWarnings(observation, planning.request.spec);
   const notes = planning.did(defragment) ? [] : storageNotes(await readStorage(cluster, pods));

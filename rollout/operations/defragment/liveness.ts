@@ -2,13 +2,13 @@ import { bytes, type Cluster, FatalError, hasKubernetes, type Observation } from
 import { livenessOf, probesLeader } from "../../data";
 import { readStorage } from "./storage";
 
-/** How long the probes `read` and `leader` let a member defragment. */
+/** How long the `read` and `leader` liveness probes tolerate a defragmentation. */
 const TOLERATED_MS = 120_000;
 
-/** A disk that writes less than 9 MiB/s needs that long for this. */
+/** A database of this size takes that long on a disk that writes less than 9 MiB/s. */
 const LARGE = 1024 ** 3;
 
-/** The warning that Kubernetes may kill a member in the middle of its defragmentation. */
+/** Warns if Kubernetes may kill a member in the middle of its defragmentation. */
 export async function probeWarnings(observation: Observation): Promise<string[]> {
   const { cluster, workload, pods } = observation;
   if (!hasKubernetes(observation) || !workload) return [];
@@ -20,7 +20,10 @@ export async function probeWarnings(observation: Observation): Promise<string[]>
   ];
 }
 
-/** For a defragmentation that ended unfinished. If the probe can be the cause, each further attempt would kill the member again. */
+/**
+ * Called after an unfinished defragmentation. If the liveness probe may be the cause, every retry would kill the member
+ * again.
+ */
 export async function failIfKilledByProbe(cluster: Cluster, member: string, elapsedMs: number): Promise<void> {
   if (elapsedMs < TOLERATED_MS) return;
   const workload = await cluster.workload();

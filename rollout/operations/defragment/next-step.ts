@@ -1,25 +1,26 @@
 import type { MaintenanceStep } from "../../plan";
 import { type MemberState, nextToRestart, transferee } from "../../restarts";
 
-/** The members while they are being defragmented. */
+/** The state of the members during a defragmentation. */
 export interface MaintenanceState {
   members: Pick<MemberState, "name" | "ordinal" | "ready" | "voter" | "createdAt">[];
   /** Name of the leader; absent if it is not known. */
   leader?: string | undefined;
   /** Number of revisions to keep. */
   keep: number;
-  /** Names of the members that are defragmented; absent as long as the history is not compacted. */
+  /** Names of the members that have been defragmented; absent until the history is compacted. */
   defragmented?: string[] | undefined;
-  /** Whether the alarm NOSPACE is raised, and is to be disarmed. */
+  /** Whether the NOSPACE alarm is raised and should be disarmed. */
   isFull: boolean;
 }
 
 /**
- * The next step of the maintenance; undefined if it is finished. This function alone defines the order of the steps. A
- * preview applies it repeatedly to the observed state (`afterStep`). An update observes the cluster, does the step, and
- * observes again.
+ * The next maintenance step, or undefined if none is left. Only this function defines the order of the steps. A preview
+ * applies it repeatedly to the observed state (`afterStep`). An update observes the cluster, runs the step, and observes
+ * again.
  *
- * A member answers no request while it is defragmented, so the leader comes last, after another one has taken over.
+ * A member serves no requests while it is defragmented, so the leader comes last, after it has transferred the
+ * leadership.
  */
 export function nextMaintenanceStep(state: MaintenanceState): MaintenanceStep | undefined {
   const { members, leader, keep, defragmented, isFull } = state;

@@ -7,20 +7,20 @@ import { allSteps, memberStates } from "../../restarts";
 import { afterStep, type MaintenanceState, nextMaintenanceStep } from "./next-step";
 import { readProgress } from "./progress";
 
-/** History that is kept for clients that continue a watch after a short interruption. */
+/** Revisions to keep, so that clients can resume a watch after a short interruption. */
 const DEFAULT_KEEP = 1000;
 
-/** What is asked for. */
+/** The requested maintenance. */
 export interface Task {
-  /** The value of `maintenance.defragment`. Absent: no history is compacted, and the databases themselves show the progress. */
+  /** The value of `maintenance.defragment`. If absent, nothing is compacted, and the database sizes show the progress. */
   token?: string;
-  /** Names of the members that are left alone. */
+  /** Names of the members to skip. */
   spared?: string[];
-  /** Whether the alarm NOSPACE is disarmed afterwards. */
+  /** Whether to disarm the NOSPACE alarm afterwards. */
   disarms: boolean;
 }
 
-/** The maintenance that an update does. */
+/** The maintenance that an update performs. */
 export interface MaintenancePlan {
   task: Task;
   steps: PlanStep[];
@@ -58,7 +58,7 @@ export async function doneFor(cluster: Cluster, { token, spared }: Task): Promis
   return token === undefined ? spared : readProgress(cluster, token);
 }
 
-/** What was observed of the members. */
+/** An observation of the members. */
 interface Observed extends Pick<Observation, "pods" | "members">, Pick<MaintenanceState, "leader" | "defragmented"> {
   alarms: string[];
 }
@@ -74,7 +74,7 @@ export function maintenanceState(
     leader,
     defragmented,
     isFull: isFull && disarms,
-    // While nobody can write, watches that are up to date need no history.
+    // While writes are blocked, up-to-date watches need no history.
     keep: spec.maintenance?.keepRevisions ?? (isFull ? 0 : DEFAULT_KEEP),
   };
 }

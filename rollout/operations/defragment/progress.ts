@@ -1,12 +1,12 @@
 import type { Cluster } from "../../cluster";
 
 /**
- * Annotation of the Lease: which members were defragmented for which token. No member can tell that itself, and hosts
+ * A Lease annotation that lists the members defragmented for a token. Members cannot report that themselves, and hosts
  * have no other object that an update may annotate.
  */
 const DEFRAGMENTED = "pulumi-etcd/defragmented";
 
-/** What was done for a token. The history is compacted before the first member is defragmented. */
+/** The progress for one token. The history is compacted before the first member is defragmented. */
 export interface Progress {
   token: string;
   members: string[];
@@ -19,7 +19,7 @@ export async function readProgress({ platform, spec }: Cluster, token: string): 
   return progress?.token === token ? progress.members : undefined;
 }
 
-/** Without a Lease, an interrupted update begins again. */
+/** Without a Lease, nothing is stored, and an interrupted update starts from the beginning. */
 export async function writeProgress({ platform: { lock }, spec }: Cluster, progress: Progress): Promise<void> {
   const lease = await lock.read(spec);
   if (!lease) return;

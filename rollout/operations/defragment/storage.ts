@@ -3,10 +3,10 @@ import { type LivePod, type MemberStorage, tolerate } from "../../ports";
 
 const MIB = 1024 ** 2;
 
-/** Less free space is not worth a defragmentation. */
+/** Less free space than this is not worth a defragmentation. */
 const MUCH_FREE = 100 * MIB;
 
-/** From this part of its quota on, a database is about to be full. */
+/** A database counts as nearly full from this fraction of its quota. */
 const NEARLY_FULL = 0.8;
 
 const DEFRAGMENT = "set etcd:maintenance.defragment to a new value";

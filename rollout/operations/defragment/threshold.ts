@@ -6,17 +6,17 @@ import { whyNoDiskSpace } from "./disk-space";
 import { type MaintenancePlan, planMaintenance } from "./plan";
 import { type NamedStorage, readStorage } from "./storage";
 
-/** What `maintenance.defragmentAbove` finds in the members' databases. */
+/** The result of checking the members' databases against `maintenance.defragmentAbove`. */
 interface Survey {
   all: NamedStorage[];
-  /** Those that are defragmented. */
+  /** The members to defragment. */
   chosen: NamedStorage[];
   notes: string[];
-  /** One for each that would be, if its disk had room. */
+  /** One warning for each member that is skipped for lack of disk space. */
   warnings: string[];
 }
 
-/** Plans what `maintenance.defragmentAbove` asks for; undefined if nothing pays now. */
+/** Plans `maintenance.defragmentAbove`; undefined if no member is worth defragmenting. */
 export async function planAbove(observation: Observation, spec: EtcdSpec): Promise<MaintenancePlan | undefined> {
   const found = await survey(observation, spec);
   if (!found) return undefined;
@@ -27,7 +27,7 @@ export async function planAbove(observation: Observation, spec: EtcdSpec): Promi
   return plan && { ...plan, notes: [...notes, ...plan.notes] };
 }
 
-/** The members that `maintenance.defragmentAbove` leaves out, because the attempt would fill their disks. */
+/** Warns about the members that `maintenance.defragmentAbove` skips, because defragmenting would fill their disks. */
 export async function shortageWarnings(observation: Observation, spec: EtcdSpec): Promise<string[]> {
   return (await survey(observation, spec))?.warnings ?? [];
 }
@@ -37,11 +37,11 @@ async function survey(observation: Observation, spec: EtcdSpec): Promise<Survey 
   const above = spec.maintenance?.defragmentAbove;
   if (!above || !members) return undefined;
   const all = await readStorage(cluster, pods);
-  // It can wait, and must not make an update wait that renews certificates or repairs a member.
+  // Defragmentation can wait, and must not hold up an update that renews certificates or repairs a member.
   if (all.length < cluster.spec.replicas) return undefined;
   const isLoose = ({ size, sizeInUse }: NamedStorage): boolean =>
     size >= quantityValue(above.minSize)! && 100 * (size - sizeInUse) > above.freePercent * size;
-  // Any share is worth it if it lets clients write again.
+  // Any amount of free space is worth reclaiming if it lets clients write again.
   const endsAlarm =
     all.some((each) => !fits(each.size, each)) &&
     all.every((each) => fits(each.sizeInUse, each)) &&

@@ -14,8 +14,8 @@ import type { PlanStep } from "../../plan";
 import { expected } from "../../ports";
 
 /**
- * Applies nothing but the size. Another manager writes the marks: an apply of the marks alone would take the size away from
- * its own manager.
+ * This field manager applies only the size. The annotations have their own manager, because applying them under this one
+ * would remove the size.
  */
 const SIZE_MANAGER = "pulumi-etcd-volume-size";
 
@@ -23,8 +23,8 @@ const SIZE_MANAGER = "pulumi-etcd-volume-size";
 const GROWTH_DEADLINE_MS = 15 * 60_000;
 
 /**
- * The ordinals of members whose volumes are smaller than the spec asks, or have not grown to the end. `fresh`: the ordinals
- * whose volumes the update makes anew, before they can grow.
+ * The ordinals of members whose volumes are smaller than the spec requires, or are still expanding. `fresh`: the ordinals
+ * whose volumes the update recreates before this step.
  */
 export async function smallVolumes(
   { cluster, workload }: Pick<KubeObservation, "cluster" | "workload">,
@@ -45,13 +45,13 @@ export async function smallVolumes(
   return ordinals.filter((_, index) => small[index]);
 }
 
-/** The step, for preview and record. */
+/** The step, as the preview shows it and the update records it. */
 export function growthStep(spec: EtcdSpec, ordinals: number[]): PlanStep {
   const names = ordinals.map((ordinal) => memberName(spec, ordinal));
   return { kind: "grow-volumes", members: names, size: spec.storage.size };
 }
 
-/** Asks the API server whether these volumes can grow: their StorageClass may not allow it, or a quota. */
+/** Checks with a dry run whether these volumes can grow. Their StorageClass or a quota may forbid it. */
 export async function growthProblems(
   cluster: KubeCluster,
   spec: EtcdSpec,
@@ -71,8 +71,8 @@ export async function growthProblems(
 }
 
 /**
- * Grows the volumes, and waits until they have their size. No member restarts. If only the file system is left to grow, the
- * kubelet does that by itself, with some drivers when the member restarts.
+ * Expands the volumes and waits until they reach the size. No member restarts. It does not wait for the file system,
+ * which the kubelet expands by itself (with some drivers, only when the member restarts).
  */
 export async function growVolumes(
   cluster: KubeCluster,
@@ -81,7 +81,8 @@ export async function growVolumes(
 ): Promise<void> {
   for (const ordinal of ordinals) {
     const claim = await readClaim(cluster, ordinal);
-    // A lower request is the way back from a failed growth. Kubernetes accepts one that is above the capacity.
+    // Lowering the request recovers from a failed expansion. Kubernetes allows that while the request exceeds the
+    // capacity.
     if (whyUngrown(claim, size) !== undefined && asksOtherSize(claim, size)) await resize(cluster, ordinal, size);
     await cluster.wait(
       "ETCD_VOLUME_UNAVAILABLE",
@@ -97,7 +98,7 @@ export async function growVolumes(
   }
 }
 
-/** Why a volume has not the size yet; undefined if it has, or if the claim does not exist. */
+/** Why a volume has not reached the size yet; undefined if it has, or if the PVC does not exist. */
 function whyUngrown(claim: Pvc | undefined, size: string): string | undefined {
   const { spec, status } = claim ?? {};
   const asked = spec?.resources?.requests?.storage;
@@ -109,7 +110,10 @@ function whyUngrown(claim: Pvc | undefined, size: string): string | undefined {
   return [`it has ${has}`, ...reasons].join("; ");
 }
 
-/** Whether the storage system has given up on the present request. Its verdict on an earlier one stays for a while. */
+/**
+ * Whether the storage system has rejected the current request for good. The status of a previous request lingers for a
+ * while.
+ */
 function isInfeasible(claim: Pvc): boolean {
   const { allocatedResources, allocatedResourceStatuses } = claim.status ?? {};
   const tried = allocatedResources?.storage;

@@ -2,7 +2,7 @@ import { problem } from "../../../config";
 import type { KubeOperation } from "../../action";
 import { growthProblems, growthStep, growVolumes, smallVolumes } from "./growth";
 
-/** Grows volumes that are smaller than the spec asks. No member restarts. The work: their ordinals. */
+/** Expands volumes that are smaller than the spec requires. No member restarts. `due` returns their ordinals. */
 export const grow: KubeOperation<number[]> = {
   needsKubernetes: true,
   keepsState: true,
@@ -22,7 +22,7 @@ export const grow: KubeOperation<number[]> = {
   async plan(planning, small) {
     const { grownVolumes = [], observation } = await planning.look();
     const after = { grownVolumes: [...grownVolumes, ...small] };
-    // etcd crashes on a full volume, and does not always say so in its last words.
+    // etcd crashes on a full volume, and its last log lines do not always say so.
     const mends = observation.pods.some(({ ordinal, failure }) => small.includes(ordinal) && failure?.kind === "crash");
     return { steps: [growthStep(planning.request.spec, small)], after, kind: "expand", mends };
   },

@@ -8,8 +8,8 @@ import { planReplacements, readState, replaceEach, replacementPlanStep, replacem
 import { TWO_MEMBERS } from "../resize";
 
 /**
- * Gives a member to each host that is new, or whose data a restore has deleted. These are the last steps of a replacement,
- * which work at any place in the list of hosts.
+ * Adds a member on each host that is new, or whose data a restore has deleted. It reuses the last steps of a replacement,
+ * which work at any position in the host list.
  */
 export const join: HostsOperation<Replacement[]> = {
   needsHosts: true,
@@ -26,7 +26,7 @@ export const join: HostsOperation<Replacement[]> = {
     const { observation, hasOtherData } = await planning.look();
     const { spec } = planning.request;
     const { cluster, pods, members = [] } = observation;
-    // The health checks ask the live cluster, so they can speak only for the first change.
+    // The health checks query the live cluster, so they apply only to the first change.
     const checked = planning.parts.some(({ mends }) => mends) ? [] : joining.slice(0, 1);
     await planReplacements(observation, checked);
     const stepsOf = async (each: Replacement): Promise<PlanStep[]> => {
@@ -42,7 +42,7 @@ export const join: HostsOperation<Replacement[]> = {
   run: (running, joining) => replaceEach(running, joining),
 };
 
-/** etcd allows one learner, so that one comes first. */
+/** etcd allows only one learner, so a host that already has one comes first. */
 async function waitingHosts(update: Update): Promise<HostSpec[]> {
   const { cluster, previous } = update;
   const { added } = hostChanges(previous, cluster.spec);
@@ -52,7 +52,7 @@ async function waitingHosts(update: Update): Promise<HostSpec[]> {
     some.some((each) => isSamePlace(each, host));
   const expected = hosts.filter((host) => isAmong([...added, ...unsettled], host));
   return update.whileAnswering(async ({ members }: Observation) => {
-    // The ledger may name a host whose member has joined long ago, and is lost now.
+    // The ledger may list a host whose member joined long ago and has since been lost.
     if (!members) return added;
     const entryOf = (host: HostSpec) => memberAt(cluster, hosts.indexOf(host), members);
     return [...expected.filter((host) => entryOf(host)?.isLearner), ...expected.filter((host) => !entryOf(host))];

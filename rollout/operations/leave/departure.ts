@@ -5,22 +5,22 @@ import type { ConditionType, LivePod, Member } from "../../ports";
 import type { Place } from "../../requests";
 import { sizePlanStep } from "../resize";
 
-/** A member whose host is not in the config any more. */
+/** A member whose host has been removed from the config. */
 export interface LeavingMember {
   name: string;
   entry: Member;
-  /** Absent: its machine does not answer. */
+  /** Undefined if its machine does not answer. */
   pod: LivePod | undefined;
 }
 
 export interface DepartureState {
   leavingMembers: LeavingMember[];
   leader?: string | undefined;
-  /** A member that stays, and can lead. */
+  /** A remaining member that can become the leader. */
   successor?: string | undefined;
 }
 
-/** Members that somebody else has added are not among them. `dropped`: the hosts that may have left the config. */
+/** Ignores members that somebody else has added. `dropped`: the hosts that may have been removed from the config. */
 export async function readDeparture(
   cluster: HostsCluster,
   dropped: Place[],
@@ -50,7 +50,7 @@ export function afterDeparture(state: DepartureState, step: SizeStep): Departure
   return { ...state, leavingMembers: state.leavingMembers.filter(({ name }) => name !== step.member) };
 }
 
-/** The health of the members that stay. Hosts that have no vote yet get it afterwards. */
+/** Checks the health of the remaining members. Hosts without a vote are left out, because they join afterwards. */
 export function healthOfStaying(
   cluster: HostsCluster,
   { leavingMembers }: DepartureState,

@@ -6,7 +6,10 @@ import { allSteps } from "../../restarts";
 import { sizePlanStep, TWO_MEMBERS } from "../resize";
 import { afterDeparture, Departure, healthOfStaying, nextDeparture, readDeparture } from "./departure";
 
-/** Removes the members of hosts that have left the config, through the members that stay. The work: these hosts. */
+/**
+ * Removes the members of hosts that were dropped from the config, by calling the remaining members. `due` returns those
+ * hosts.
+ */
 export const leave: HostsOperation<Place[]> = {
   needsHosts: true,
   readOnly: "skip",

@@ -5,13 +5,13 @@ import { stopMember } from "../../members";
 import type { KubePorts } from "../../ports";
 import { onlyCopy, Withdrawal } from "./withdrawal";
 
-/** Whether there is a workload, and it has not taken the data over for good. */
+/** Whether the workload exists and the migration is not complete. */
 export async function isMigrating(ports: KubePorts, spec: EtcdSpec): Promise<boolean> {
   const workload = spec.migrate && (await ports.kube.workload(spec));
   return workload !== undefined && !(spec.migrate?.removeOld && isMigrated(workload, spec));
 }
 
-/** Takes the new members out of the old cluster. Throws if that could cost its quorum or the data. */
+/** Removes the new members from the old cluster. Throws if that could lose the quorum or the data. */
 export async function leaveMigration(ports: KubePorts, spec: EtcdSpec, holder: string): Promise<void> {
   const workload = await ports.kube.workload(spec);
   if (!workload || isBeingDeleted(workload)) return;
@@ -22,13 +22,13 @@ export async function leaveMigration(ports: KubePorts, spec: EtcdSpec, holder: s
   });
 }
 
-/** As `leaveMigration`, and deletes the workload, which Pulumi does not know after an interrupted first update. */
+/** Like `leaveMigration`, but also deletes the workload, which is not in Pulumi's state after an interrupted first update. */
 export async function abortMigration(ports: KubePorts, spec: EtcdSpec, holder: string): Promise<void> {
   await leaveMigration(ports, spec, holder);
   const cluster = new Cluster(ports, spec);
   const workload = await cluster.workload();
   if (workload) await stopMember(cluster, { reason: "destroy", deleted: workload });
-  // Secrets stay as long as a pod mounts them.
+  // Wait for the pods to go, because Secrets are not deleted while a pod mounts them.
   for (let ordinal = 0; ordinal < (workload?.replicas ?? 0); ordinal++) {
     const pod = memberName(spec, ordinal);
     await cluster.wait("ETCD_DELETION_BLOCKED", `${pod} to stop`, async () =>

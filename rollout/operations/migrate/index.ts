@@ -23,7 +23,7 @@ export { oldStatefulSetNotes } from "./notes";
 export { hasVoted, ordinalInAnyDomain, withLiveMigration } from "./resumption";
 export { createStopped } from "./workload";
 
-/** Lets the first member join the etcd of another StatefulSet. The others join as in any change of size. */
+/** Adds the first new member to the old StatefulSet's cluster. The other members join through an ordinary resize. */
 export const joinOldCluster: KubeOperation<true> = {
   needsKubernetes: true,
   readOnly: "skip",
@@ -42,16 +42,16 @@ export const joinOldCluster: KubeOperation<true> = {
   },
 
   async run(running) {
-    // The config may have changed since an interrupted update has created the workload.
+    // The config may have changed since an interrupted update created the workload.
     if ((await running.look()).observation.workload!.replicas === 0) await createStopped(running);
     const { cluster } = (await running.look()).observation;
-    // A preview cannot ask members with TLS before there is a certificate.
+    // Check again, because a preview cannot query TLS members before the certificate exists.
     refuse((await awaitJoinable(cluster.withSpec(running.request.spec))).problems);
     await changeSize(running, 1);
   },
 };
 
-/** Removes the members of that StatefulSet. */
+/** Removes the members of the old StatefulSet. */
 export const removeOld: KubeOperation<true> = {
   needsKubernetes: true,
   readOnly: "skip",
@@ -87,7 +87,7 @@ export const removeOld: KubeOperation<true> = {
   },
 };
 
-/** Refuses a config that does not fit the old members, as long as they are in the cluster. */
+/** Refuses a config that is incompatible with the old members, while they are in the cluster. */
 export const checkOldMembers: Check = kubeCheck(async (planning) => {
   refuse(await followProblems((await planning.live()).observation, planning.request.spec, planning.previous));
   return {};

@@ -27,18 +27,18 @@ import { type OldMember, type OldMembersState, oldMembers, planOldMembers } from
 import { overlapProblems } from "./overlap";
 import { hasVoted, mustResume, RESUME_STEP } from "./resumption";
 
-/** Whether the first member has yet to join the etcd of the StatefulSet of `migrate`. */
+/** Whether the first new member has yet to join the cluster of the StatefulSet that `migrate` names. */
 export function joinsOld({ workload, size }: KubeObservation, spec: EtcdSpec): boolean {
   return workload !== undefined && size?.members === 0 && !isMigrated(workload, spec);
 }
 
-/** The cluster with the first member, next to those that it has joined. */
+/** The cluster after the first new member has joined the old members. */
 export function afterJoin(observation: KubeObservation, spec: EtcdSpec): KubeObservation {
   const others = (observation.members ?? []).filter((member) => ordinalOf(spec, member) === undefined);
   return withFirstMember(observation, finalStage(spec), others);
 }
 
-/** How the old members leave, if the config asks for it. `leader`: after the steps before. */
+/** Plans the removal of the old members, if the config asks for it. `leader`: the leader after the preceding steps. */
 export async function planRemoval(
   {
     cluster,
@@ -56,14 +56,14 @@ export async function planRemoval(
   return planOldMembers({ members: left, pods: old?.replicas ?? 0, leader, candidates: pods }, spec);
 }
 
-/** How the members of a new cluster join those of the other StatefulSet. Throws `Refusal` if they cannot. */
+/** Plans how the new members join the old StatefulSet's cluster. Throws `Refusal` if they cannot. */
 export async function planMigration(cluster: KubeCluster): Promise<{ steps: PlanStep[]; notes: string[] }> {
   const { spec, ports } = cluster;
   if (await mustResume(cluster)) {
     const removal = spec.migrate!.removeOld ? planOldMembers(assumedMembers(await cluster.oldPods()), spec) : [];
     return { steps: [RESUME_STEP, ...removal], notes: migrationNotes(spec, spec.migrate!.removeOld === true) };
   }
-  // Only here, before there is a workload: a migration that has begun cannot change its name.
+  // Checked only before the workload exists, because the name cannot change once the migration has begun.
   refuse(await overlapProblems(cluster));
   const { steps } = planSize({ size: { members: 0, pods: 0 } }, spec);
   if (!(await hasCredentials(cluster))) {
@@ -82,18 +82,18 @@ export async function planMigration(cluster: KubeCluster): Promise<{ steps: Plan
   return { steps: [...steps.map(sizePlanStep), ...removal], notes: migrationNotes(spec, removal.length > 0) };
 }
 
-/** Before the first update with TLS, there is no certificate with which the other members could be asked. */
+/** Before the first update with TLS, there is no client certificate to query the old members with. */
 async function hasCredentials(cluster: KubeCluster): Promise<boolean> {
   return !cluster.spec.tls || (await cluster.loadCredentials().catch(tolerate("no-answer"))) !== undefined;
 }
 
-/** Without TLS, members answer anybody. */
+/** Members without TLS answer any client, so they can be detected without a certificate. */
 async function plaintextProblems(cluster: KubeCluster, pod: LivePod): Promise<CodedProblem[]> {
   const answer = await cluster.status({ ...pod, annotations: {} }).catch(tolerate("no-answer"));
   return answer ? [refusal(cluster.spec, "its members have no TLS", WITHOUT_TLS)] : [];
 }
 
-/** One member in each pod. */
+/** Assumes one member per pod. */
 function assumedMembers(pods: LivePod[]): OldMembersState {
   const members = pods.map(({ name, ordinal }) => ({ id: name, name, ordinal }));
   return { members: members.sort((a, b) => b.ordinal - a.ordinal), pods: pods.length };
@@ -103,7 +103,7 @@ function askedLater({ migrate }: EtcdSpec): string {
   return `the members of StatefulSet ${migrate!.statefulSet} can be asked only with the client certificate, which does not exist yet: the update issues it, and checks whether they fit before it adds any member`;
 }
 
-/** Notes on the members of the other StatefulSet. */
+/** Notes on the members of the old StatefulSet. */
 export function migrationNotes({ migrate }: EtcdSpec, removes: boolean): string[] {
   const { statefulSet } = migrate!;
   if (removes)
@@ -116,7 +116,7 @@ export function migrationNotes({ migrate }: EtcdSpec, removes: boolean): string[
 }
 
 const PATH = "etcd:migrate.statefulSet";
-/** For how long an update waits for an answer, in milliseconds. */
+/** How long an update waits for the old members to answer. */
 const ANSWER_DEADLINE_MS = 30_000;
 const IMPOSSIBLE = "This cannot be migrated: restore a snapshot of it into the new cluster instead (docs/backups.md)";
 const WITHOUT_TLS = "Leave etcd:tls out, and add it once they have left (etcd:migrate.removeOld)";
@@ -125,7 +125,7 @@ function refusal({ migrate }: EtcdSpec, rule: string, fix: string): CodedProblem
   return { code: "ETCD_MIGRATION_BLOCKED", path: PATH, value: migrate!.statefulSet, rule, fix };
 }
 
-/** Why nobody can join the other StatefulSet, as far as Kubernetes knows. */
+/** Problems that prevent joining the old StatefulSet, as far as its Kubernetes objects show them. */
 async function podProblems(cluster: KubeCluster, pods: LivePod[]): Promise<CodedProblem[]> {
   const { spec, ports } = cluster;
   const down = pods.filter(({ ready }) => !ready).map(({ name }) => name);
@@ -145,7 +145,7 @@ async function podProblems(cluster: KubeCluster, pods: LivePod[]): Promise<Coded
   ];
 }
 
-/** No issuer can be chosen for members that sign their own certificates. */
+/** No issuer can match members that sign their own certificates. */
 async function ownCertificateProblems(cluster: KubeCluster, old: LiveWorkload | undefined): Promise<CodedProblem[]> {
   const isAutomatic = async (flag: string, urls: string): Promise<boolean> =>
     /^(1|t|true)$/i.test((await oldFlag(cluster, old, flag)) ?? "") &&
@@ -159,15 +159,15 @@ async function ownCertificateProblems(cluster: KubeCluster, old: LiveWorkload | 
     : [];
 }
 
-/** What an answer of the other StatefulSet's members tells. */
+/** The result of querying the old members. */
 interface Joinable {
-  /** Why the members of a new cluster cannot join them. */
+  /** Why the new members cannot join. */
   problems: CodedProblem[];
   /** The members, if there are no problems. */
   members: Member[];
 }
 
-/** Whether the members of a new cluster can join the etcd of the other StatefulSet. */
+/** Checks whether the new members can join the old StatefulSet's cluster. */
 export async function joinProblems(cluster: KubeCluster): Promise<Joinable> {
   return findJoinable(cluster).catch((error: Error) => ({
     problems: [silence(cluster.spec, expected(error, "no-answer"))],
@@ -175,7 +175,7 @@ export async function joinProblems(cluster: KubeCluster): Promise<Joinable> {
   }));
 }
 
-/** The same in an update. The API server or a member may be unreachable for a moment: that is no reason to refuse. */
+/** Like `joinProblems`, for an update. It retries, because the API server or a member may be briefly unreachable. */
 export function awaitJoinable(cluster: KubeCluster): Promise<Joinable> {
   const what = `the members of StatefulSet ${cluster.spec.migrate!.statefulSet} to answer`;
   const explain = (error: Error) => describeProblem(silence(cluster.spec, expected(error, "no-answer")));
@@ -216,13 +216,13 @@ function silence(spec: EtcdSpec, { message }: Error): CodedProblem {
   return refusal(spec, `its members must answer on port 2379 ${how}: ${message}`, fix);
 }
 
-/** What no config can meet. The members have answered with the scheme of the spec. */
+/** Problems that no config can fix. The members are known to answer on the spec's client scheme. */
 function unfitProblem(spec: EtcdSpec, members: Member[], version: string): CodedProblem | undefined {
   if (isNewerMinor(minorOf(OLDEST_VERSION), minorOf(version))) {
     const rule = `its members run etcd ${version}, and pulumi-etcd needs ${minorOf(OLDEST_VERSION)} or later`;
     return refusal(spec, rule, `Upgrade them to ${minorOf(OLDEST_VERSION)} first, one minor release at a time`);
   }
-  // With `alsoPlaintext`, an answer does not tell whether they have TLS for clients.
+  // With `alsoPlaintext`, an answer does not show whether the old members use TLS for clients.
   if (!withOtherScheme(spec, members) || finalStage(spec).client === "bridge") return undefined;
   const [has, lacks] = spec.tls ? ["for clients", "between members"] : ["between members", "for clients"];
   return refusal(
@@ -232,13 +232,13 @@ function unfitProblem(spec: EtcdSpec, members: Member[], version: string): Coded
   );
 }
 
-/** A member whose peer URL has another scheme than those of new members. */
+/** A member whose peer URL scheme differs from that of the new members. */
 function withOtherScheme(spec: EtcdSpec, members: Member[]): Member | undefined {
   const scheme = peerScheme(finalStage(spec));
   return members.find(({ peerUrls }) => peerUrls.some((url) => !url.startsWith(`${scheme}:`)));
 }
 
-/** Members elsewhere would stay in the cluster for ever. */
+/** Members outside the old StatefulSet would never be removed from the cluster. */
 function foreignFiles(spec: EtcdSpec, members: Member[], pods: string[]): CodedProblem[] {
   const others = members.filter(({ name }) => !pods.includes(name)).map(({ name, id }) => name || id);
   if (others.length === 0) return [];
@@ -246,9 +246,7 @@ function foreignFiles(spec: EtcdSpec, members: Member[], pods: string[]): CodedP
   return [refusal(spec, rule, "Remove these members first (etcdctl member remove)")];
 }
 
-/**
- * Old and new members must speak the same protocol as long as they are in one cluster. `version`: what the old ones run.
- */
+/** Old and new members must use the same protocol while they share a cluster. `version`: the version of the old members. */
 function differences(spec: EtcdSpec, members: Member[], version: string): CodedProblem[] {
   const { statefulSet } = spec.migrate!;
   const scheme = peerScheme(finalStage(spec));
@@ -273,7 +271,7 @@ function differences(spec: EtcdSpec, members: Member[], version: string): CodedP
   return problems;
 }
 
-/** Why an update must not go on while the old members are still in the cluster. */
+/** Problems that block an update while the old members are still in the cluster. */
 export async function followProblems(
   { cluster, workload, members = [] }: KubeObservation,
   spec: EtcdSpec,
@@ -297,7 +295,7 @@ function stopped(spec: EtcdSpec): CodedProblem {
   return refusal(spec, rule, `Start these (${scale}), then run the update again`);
 }
 
-/** `removeOld` would stop an etcd whose data nobody has copied. */
+/** `removeOld` would stop an etcd whose data has not been copied. */
 function unrelated(spec: EtcdSpec): CodedProblem {
   const rule = `its pods run, but are not in the cluster that is on the volumes of ${spec.name}`;
   return refusal(spec, rule, "If they have left it, scale that StatefulSet to 0. Otherwise choose another etcd:name");
@@ -313,7 +311,7 @@ function forgotten(statefulSet: string, old: OldMember[]): CodedProblem {
   };
 }
 
-/** For a finished migration whose last commit was reverted. */
+/** Notes for a finished migration after the commit that set `removeOld` was reverted. */
 export function leftForGoodNotes({ migrate }: EtcdSpec): string[] {
   if (!migrate || migrate.removeOld) return [];
   return [

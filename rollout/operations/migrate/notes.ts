@@ -2,12 +2,12 @@ import { isMigrated, type KubeCluster, type KubeObservation, oldWorkload } from 
 import type { LiveWorkload } from "../../ports";
 import { oldSettings } from "./old-settings";
 
-/** What a preview says of the other StatefulSet as long as its members are in the cluster. */
+/** The preview's notes and warnings on the old StatefulSet, while its members are in the cluster. */
 export async function oldStatefulSetNotes(cluster: KubeCluster): Promise<{ notes: string[]; warnings: string[] }> {
   const old = await oldWorkload(cluster.ports.kube, cluster.spec);
   if (!old) return { notes: [], warnings: [] };
   const { notes, warnings } = await oldSettings(cluster, old);
-  // Then they leave in this update, and no client or chart has the time to meet both sides.
+  // With `removeOld`, the old members leave in this update, before a client or chart can run into the mixed cluster.
   return { notes, warnings: cluster.spec.migrate!.removeOld ? [] : [...chartWarnings(old), ...warnings] };
 }
 
@@ -21,7 +21,7 @@ export async function oldMembersCause({ cluster, workload }: KubeObservation): P
 
 const KEEP = "helm.sh/resource-policy";
 
-/** The labels by which charts tell their objects from those of other charts in the same release. */
+/** Labels that distinguish a chart's objects from those of other charts in the same release. */
 const SELECTING = [
   "app.kubernetes.io/managed-by",
   "app.kubernetes.io/instance",
@@ -36,7 +36,7 @@ const KINDS = "statefulset,service,secret,configmap,serviceaccount,poddisruption
 /** From this version on, Bitnami's chart has a Job that runs before each upgrade. */
 const FIRST_WITH_HOOK = 11;
 
-/** What a `helm upgrade` would do to a cluster in which old and new members vote. */
+/** Warns about what a `helm upgrade` would do to a cluster with both old and new voters. */
 export function chartWarnings({ annotations, object }: LiveWorkload): string[] {
   const { name, namespace, labels = {} } = object.metadata;
   const isHelm = [labels["app.kubernetes.io/managed-by"], labels.heritage].includes("Helm");

@@ -19,7 +19,7 @@ function podOf(old: LiveWorkload | undefined): PodSpec {
   return (old?.object.spec as { template?: { spec: PodSpec } } | undefined)?.template?.spec ?? {};
 }
 
-/** The value of one of etcd's flags in the template of the other StatefulSet. */
+/** The value of an etcd flag in the pod template of the old StatefulSet. */
 export async function oldFlag(
   cluster: KubeCluster,
   old: LiveWorkload | undefined,
@@ -29,7 +29,7 @@ export async function oldFlag(
   return values.find((value) => value !== undefined);
 }
 
-/** The entry of a Secret that its pods mount at this path. */
+/** The Secret and key that the old pods mount at this path. */
 export function secretAt(old: LiveWorkload, path: string): { secretName: string; key: string } | undefined {
   const { containers = [], volumes = [] } = podOf(old);
   for (const { name, mountPath, subPath } of containers.flatMap(({ volumeMounts = [] }) => volumeMounts)) {
@@ -41,10 +41,10 @@ export function secretAt(old: LiveWorkload, path: string): { secretName: string;
   return undefined;
 }
 
-/** From the command, also inside a script, or from the flag's variable. */
+/** Reads the flag from the command line, even inside a script, or from its environment variable. */
 async function flagOf(cluster: KubeCluster, container: Container, flag: string): Promise<string | undefined> {
   const line = [...(container.command ?? []), ...(container.args ?? [])].join(" ");
-  // A switch has no value.
+  // A boolean flag may have no value.
   if (flag.endsWith("auto-tls") && new RegExp(`(?:^|\\s)--?${flag}(?:\\s|$)`).test(line)) return "true";
   const given = new RegExp(`(?:^|[\\s"'(])--?${flag}[= ]["']?([^\\s"']+)`).exec(line)?.[1];
   if (given === undefined) return variableOf(cluster, container, `ETCD_${flag.toUpperCase().replaceAll("-", "_")}`);

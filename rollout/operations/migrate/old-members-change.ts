@@ -15,13 +15,13 @@ import type { ConditionType, LivePod, LiveWorkload } from "../../ports";
 import { nextOldMemberStep, type OldMemberStep, type OldMembersState, oldMembers, podsFor } from "./old-members";
 
 interface Observed extends Members {
-  /** The other StatefulSet; absent if somebody has deleted it. */
+  /** The old StatefulSet; undefined if somebody has deleted it. */
   old: LiveWorkload | undefined;
   oldPods: LivePod[];
   state: OldMembersState;
 }
 
-/** Removes the members of the StatefulSet of `migrate` from the cluster, one at a time. Its volumes stay. */
+/** Removes the old StatefulSet's members from the cluster, one at a time. Their volumes are kept. */
 export class OldMembersChange implements StepwiseChange<Observed, OldMemberStep> {
   constructor(
     private readonly cluster: KubeCluster,

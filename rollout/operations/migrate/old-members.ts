@@ -5,7 +5,7 @@ import type { PlanStep } from "../../plan";
 import type { LivePod, Member } from "../../ports";
 import { allSteps } from "../../restarts";
 
-/** A member of the StatefulSet of `migrate`. */
+/** A member of the StatefulSet that `migrate` names. */
 export interface OldMember {
   id: string;
   name: string;
@@ -13,14 +13,14 @@ export interface OldMember {
   ordinal: number;
 }
 
-/** The members of the other StatefulSet while they leave. */
+/** The state of the old members during their removal. */
 export interface OldMembersState {
   members: OldMember[];
-  /** Number of pods of the other StatefulSet. */
+  /** Number of pods of the old StatefulSet. */
   pods: number;
   /** Name of the leader; absent if it is not known. */
   leader?: string | undefined;
-  /** The new pods, among which its heir is chosen. */
+  /** The new pods, from which the next leader is chosen. */
   candidates?: LivePod[] | undefined;
 }
 
@@ -29,7 +29,7 @@ export type OldMemberStep =
   /** Removes a member from the cluster, and deletes its pod. */
   | { kind: "remove"; member: string };
 
-/** Members that belong to no pod of this cluster's workload: a member without a pod first, then from the last pod down. */
+/** The members outside this cluster's workload. Members without a pod come first, then the rest by descending ordinal. */
 export function oldMembers(members: Member[], pods: LivePod[], spec: EtcdSpec): OldMember[] {
   return members
     .filter((member) => ordinalOf(spec, member) === undefined)
@@ -39,15 +39,15 @@ export function oldMembers(members: Member[], pods: LivePod[], spec: EtcdSpec): 
     .sort((a, b) => (a.ordinal < 0 ? -1 : b.ordinal < 0 ? 1 : b.ordinal - a.ordinal));
 }
 
-/** The number of pods that these members need. A StatefulSet deletes its pods from the last one down. */
+/** The number of replicas that these members need. A StatefulSet deletes its pods from the highest ordinal down. */
 export function podsFor(members: OldMember[]): number {
   return Math.max(-1, ...members.map(({ ordinal }) => ordinal)) + 1;
 }
 
-/** The next step until the old members have left; undefined if none is left. */
+/** The next step in removing the old members; undefined if none is left. */
 export function nextOldMemberStep(state: OldMembersState, spec: EtcdSpec): OldMemberStep | undefined {
   const { members, pods, leader } = state;
-  // A chart may let a member join again that finds itself removed, so its pod goes at once.
+  // Some charts let a removed member rejoin, so delete its pod immediately.
   if (pods > podsFor(members)) return { kind: "remove", member: `${spec.migrate!.statefulSet}-${pods - 1}` };
   const [next] = members;
   if (!next) return undefined;
@@ -57,7 +57,7 @@ export function nextOldMemberStep(state: OldMembersState, spec: EtcdSpec): OldMe
     : { kind: "remove", member };
 }
 
-/** Of pods that do not exist yet, the first will be the oldest. */
+/** If the new pods do not exist yet, the first one will be the oldest. */
 function successorOf(spec: EtcdSpec, pods: LivePod[] = []): string {
   return pickSuccessor(pods.filter(({ ordinal }) => ordinal < spec.replicas))?.name ?? memberName(spec, 0);
 }
@@ -73,7 +73,7 @@ function afterStep(state: OldMembersState, step: OldMemberStep): OldMembersState
   };
 }
 
-/** All steps until the old members have left. */
+/** All steps that remove the old members. */
 export function planOldMembers(state: OldMembersState, spec: EtcdSpec): PlanStep[] {
   const { steps } = allSteps(state, (at) => nextOldMemberStep(at, spec), afterStep);
   return steps.map((step) => ({ during: "migrate", ...step }));

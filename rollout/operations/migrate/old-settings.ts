@@ -3,17 +3,17 @@ import { bytes, type KubeCluster } from "../../cluster";
 import type { LiveWorkload } from "../../ports";
 import { oldFlag, secretAt } from "./old-flags";
 
-/** What the old members have and the config lacks. */
+/** A setting that the old members have and the config lacks. */
 interface Lack {
   note?: string;
   warning?: string;
-  /** The config that keeps it. */
+  /** The config keys and values that preserve the setting. */
   keys: Record<string, string>;
 }
 
 type Flag = (name: string) => Promise<string | undefined>;
 
-/** Flags that one key stands for, and how its value is written. */
+/** Flags that map to a single config key, and how to format the value. */
 const PLAIN: [flag: string, key: string, value: (number: number) => string][] = [
   ["heartbeat-interval", "heartbeatInterval", (ms) => `${ms}ms`],
   ["election-timeout", "electionTimeout", (ms) => `${ms}ms`],
@@ -23,7 +23,7 @@ const PLAIN: [flag: string, key: string, value: (number: number) => string][] = 
   ["max-concurrent-streams", "maxConcurrentStreams", String],
 ];
 
-/** What the new members would do differently, and the command that keeps the settings of the old ones. */
+/** Reports where the new members would behave differently, and the command that preserves the old settings. */
 export async function oldSettings(
   cluster: KubeCluster,
   old: LiveWorkload,
@@ -73,7 +73,7 @@ function compacts(retention = ""): boolean {
   return !/^(0+[a-z]*)?$/.test(retention);
 }
 
-/** The limits of the old members that the config lacks. A limit that the user has set may differ on purpose. */
+/** The old members' limits that the config does not set. A limit that the user has set may differ on purpose. */
 async function limits(spec: EtcdSpec, flag: Flag): Promise<Lack> {
   const open = PLAIN.filter(([name]) => chosenFlags(spec)[name] === undefined);
   const values = await Promise.all(open.map(([name]) => flag(name)));
@@ -84,7 +84,7 @@ async function limits(spec: EtcdSpec, flag: Flag): Promise<Lack> {
   return { keys: Object.fromEntries(keys) };
 }
 
-/** Clients send the token of one member to the others. */
+/** Clients send a token issued by one member to the other members, so all must accept it. */
 async function tokens(spec: EtcdSpec, flag: Flag, old: LiveWorkload): Promise<Lack | undefined> {
   const [type, ...given] = ((await flag("auth-token")) ?? "").split(",");
   // Without a user, no client has a token.
@@ -93,7 +93,7 @@ async function tokens(spec: EtcdSpec, flag: Flag, old: LiveWorkload): Promise<La
   const source = secretAt(old, options.get("priv-key") ?? "/");
   const [signMethod, ttl = "5m"] = [options.get("sign-method"), options.get("ttl")];
   const { jwt } = spec.auth;
-  // A copy of their Secret is as good, and outlives their chart.
+  // A copy of the old Secret works just as well, and outlives the old chart.
   if (jwt && jwt.signMethod === signMethod) return undefined;
   const theirs = { secretName: source?.secretName, key: source?.key, signMethod, ttl };
   return {
@@ -102,7 +102,10 @@ async function tokens(spec: EtcdSpec, flag: Flag, old: LiveWorkload): Promise<La
   };
 }
 
-/** All or none. They come from somebody else's object, and go into a command that people paste into a shell. */
+/**
+ * Returns all keys or none. The values come from somebody else's object, and end up in a command that users paste into a
+ * shell.
+ */
 function ifPlain(keys: Record<string, string | undefined>): Record<string, string> {
   return Object.values(keys).every((value = "") => /^[\w.-]+$/.test(value)) ? (keys as Record<string, string>) : {};
 }

@@ -4,14 +4,14 @@ import { type KubeCluster, oldWorkload } from "../../cluster";
 import { tolerate } from "../../ports";
 import { type LabelSelector, selects } from "../../scheduling";
 
-/** Finds the selectors that could not tell the old pods and claims from the new ones. */
+/** Finds selectors that cannot distinguish the old pods and PVCs from the new ones. */
 
 type Labels = Record<string, string>;
 
 const INSTANCE = "app.kubernetes.io/instance";
 const POD_NAME = "statefulset.kubernetes.io/pod-name";
 
-/** Leaves room for a suffix in every valid name. */
+/** Leaves space for a suffix within a valid name. */
 const LONGEST_STEM = 24;
 
 interface OldSpec {
@@ -20,9 +20,9 @@ interface OldSpec {
   volumeClaimTemplates?: { metadata?: { labels?: Labels } }[];
 }
 
-/** Why a migration must not begin under the name of the spec. */
+/** Problems that prevent a migration under the spec's name. */
 export async function overlapProblems({ ports: { kube }, spec }: KubeCluster): Promise<CodedProblem[]> {
-  // The check of permissions names the missing ones.
+  // The permission check reports missing permissions.
   const list = async (apiVersion: string, kind: string): Promise<KubeObject[]> =>
     (await kube.list(apiVersion, kind, spec.namespace).catch(tolerate("forbidden"))) ?? [];
   const [old, ...lists] = await Promise.all([
@@ -33,7 +33,7 @@ export async function overlapProblems({ ports: { kube }, spec }: KubeCluster): P
   return old ? overlapsOf(spec, old.object, lists.flat()) : [];
 }
 
-/** `selecting`: the Services and budgets of the namespace. */
+/** `selecting`: the Services and PodDisruptionBudgets in the namespace. */
 export function overlapsOf(spec: EtcdSpec, old: KubeObject, selecting: KubeObject[]): CodedProblem[] {
   const oldPods = podLabelsOf(old);
   const ofOld = selecting.filter((object) => oldPods.some((pod) => selects(selectorOf(object), pod)));
@@ -64,7 +64,7 @@ export function overlapsOf(spec: EtcdSpec, old: KubeObject, selecting: KubeObjec
   return [...(harms.length > 0 ? [named] : []), ...(always.length > 0 ? [tooWide(spec, always, oldPods[0]!)] : [])];
 }
 
-/** No name helps against these selectors. */
+/** These selectors match the new pods under any name. */
 function tooWide(spec: EtcdSpec, objects: KubeObject[], oldPod: Labels): CodedProblem {
   const own = labels(spec, "member");
   const isByConfig = objects.every((object) => !selects(selectorOf(object), own));
@@ -82,7 +82,7 @@ function tooWide(spec: EtcdSpec, objects: KubeObject[], oldPod: Labels): CodedPr
   };
 }
 
-/** Undefined for a budget of the whole namespace, which is not one of the old members. */
+/** Undefined for a budget that selects the whole namespace, because it does not belong to the old members. */
 function selectorOf({ kind, spec }: KubeObject): LabelSelector | undefined {
   const { selector } = spec as { selector?: object };
   const found: LabelSelector | undefined = kind === "Service" ? { matchLabels: selector as Labels } : selector;
@@ -114,7 +114,7 @@ function ownPodLabels(spec: EtcdSpec): Labels[] {
   ];
 }
 
-/** More names than `taken` objects and labels can occupy. */
+/** Returns more candidate names than `taken` objects and labels can occupy. */
 function otherNames(name: string, taken: number): string[] {
   const stem = name.slice(0, LONGEST_STEM).replace(/-+$/, "");
   return Array.from({ length: taken + 3 }, (_, index) => `${stem}-v${index + 2}`).filter((each) => each !== name);

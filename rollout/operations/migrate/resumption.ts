@@ -8,7 +8,7 @@ import { type Member, tolerate } from "../../ports";
 
 export const RESUME_STEP: PlanStep = { during: "migrate", kind: "resume" };
 
-/** A volume is marked before its member gets a vote, and until it has left. */
+/** A PVC is annotated from before its member's promotion until the member has left. */
 export async function hasVoted(cluster: KubeCluster): Promise<boolean> {
   const claims = await Promise.all(
     claimNames(cluster.spec).map((name) => cluster.get("v1", "PersistentVolumeClaim", name)),
@@ -16,13 +16,16 @@ export async function hasVoted(cluster: KubeCluster): Promise<boolean> {
   return claims.some((claim) => claim?.metadata.annotations?.[PEER_SCHEME] !== undefined);
 }
 
-/** As `ordinalOf`, also for a learner that was registered before `clusterDomain` was corrected. */
+/** Like `ordinalOf`, but also matches a learner that was registered before `clusterDomain` was corrected. */
 export function ordinalInAnyDomain(spec: EtcdSpec, member: Member): number | undefined {
   const [, clusterDomain = spec.clusterDomain] = /\.svc\.([^:]+):\d+$/.exec(member.peerUrls[0] ?? "") ?? [];
   return ordinalOf(spec, member) ?? ordinalOf({ ...spec, clusterDomain }, member);
 }
 
-/** Whether the members must start together: the old ones may have no quorum without them, and then cannot be asked. */
+/**
+ * Whether the new members must start together. The old members may lack a quorum without them, and then cannot be
+ * queried.
+ */
 export async function mustResume(cluster: KubeCluster): Promise<boolean> {
   const { spec } = cluster;
   if (!spec.migrate || (await cluster.workload()) || !(await hasVoted(cluster))) return false;
@@ -30,7 +33,10 @@ export async function mustResume(cluster: KubeCluster): Promise<boolean> {
   return members?.some((member) => ordinalOf(spec, member) !== undefined) ?? true;
 }
 
-/** The last spec, with `migrate` if its members were started without that key, but are in one cluster with the old ones. */
+/**
+ * The previous spec, with `migrate` added if its members were started without that key but share a cluster with the old
+ * members.
+ */
 export async function withLiveMigration(
   { ports, spec }: KubeCluster,
   previous?: EtcdSpec,

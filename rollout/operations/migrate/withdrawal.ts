@@ -25,8 +25,8 @@ interface Observed {
 }
 
 /**
- * Gives a migration up: the new members leave, one at a time. The gate does not apply, because new members that are down, or
- * have reached their quota, are reasons to give up. Only the old ones must be healthy.
+ * Aborts a migration by removing the new members, one at a time. Only the old members must be healthy. The usual health
+ * check does not apply, because new members that are down or at their quota are a reason to abort.
  */
 export class Withdrawal implements StepwiseChange<Observed, WithdrawalStep> {
   constructor(
@@ -44,7 +44,7 @@ export class Withdrawal implements StepwiseChange<Observed, WithdrawalStep> {
       await this.cluster.retry("the volumes to be marked", () => markLeft(this.cluster, ordinal));
   }
 
-  /** Undefined if nobody answers, and no new member has ever had a vote. */
+  /** Returns undefined if no member answers and no new member has ever been a voter. */
   private async assertSafe(): Promise<Observed | undefined> {
     const { cluster } = this;
     const check = async (): Promise<{ done: Observed } | string> => {
@@ -81,7 +81,7 @@ export class Withdrawal implements StepwiseChange<Observed, WithdrawalStep> {
     return { pods, members: await Promise.all(members) };
   }
 
-  /** Why the old members could not do without the new ones now. */
+  /** Why the old members cannot run without the new ones right now. */
   private async danger({ members, pods }: Observed): Promise<string | undefined> {
     if (members.every(({ ordinal, isLearner }) => ordinal === undefined || isLearner)) return undefined;
     const old = oldVoters(members);
@@ -126,7 +126,7 @@ export class Withdrawal implements StepwiseChange<Observed, WithdrawalStep> {
     const { name, ordinal, isLearner } = step.member;
     if (step.kind === "move-leader")
       return moveLeader(health, { member: name, successor: step.successor.name }, this.journal);
-    // Its volume has no mark yet. If this run ends here, no update may start a new member on that data.
+    // A learner's PVC is not annotated yet. If this run stops here, no later update may start a new member on its data.
     if (isLearner) await markLeft(cluster, ordinal!);
     const old = look.pods.filter((pod) => oldVoters(look.members).some((voter) => voter.name === pod.name));
     return removeMember(health, { ...step.member, pod: look.pods.find((pod) => pod.name === name) }, old);
@@ -170,11 +170,11 @@ function cannotLeave({ migrate, namespace, name, workload }: EtcdSpec, reason: s
   );
 }
 
-/** A member while a migration is given up. */
+/** An old or new member, while a migration is aborted. */
 interface Participant extends Member {
-  /** Absent: it is an old member. */
+  /** Undefined for an old member. */
   ordinal: number | undefined;
-  /** Absent: it does not answer, or is about to stop. */
+  /** Undefined if the member does not answer or is terminating. */
   status: MemberStatus | undefined;
 }
 
@@ -190,7 +190,7 @@ export function leaderOf(members: Participant[]): Participant | undefined {
   return members.find(({ id, status }) => status?.leader === id);
 }
 
-/** Members that add nothing to the quorum leave first, and then the others from the last one down. */
+/** Members that add nothing to the quorum leave first, then the rest by descending ordinal. */
 function nextWithdrawalStep({ members, pods }: Observed): WithdrawalStep | undefined {
   const own = members.filter(({ ordinal }) => ordinal !== undefined).sort((a, b) => b.ordinal! - a.ordinal!);
   const old = oldVoters(members);

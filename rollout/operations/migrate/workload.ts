@@ -7,7 +7,7 @@ import { renderStage } from "../../restarts";
 import { followProblems } from "./migration";
 import { mustResume, RESUME_STEP } from "./resumption";
 
-/** Creates the workload without members, until the first one gets its data from elsewhere. */
+/** Creates the workload with zero replicas, until the first member can get its data from a restore or migration. */
 export async function createStopped(running: Running<KubePorts>): Promise<void> {
   const { cluster, request } = running;
   const rendering = renderingOf(request, await running.look());
@@ -16,7 +16,7 @@ export async function createStopped(running: Running<KubePorts>): Promise<void> 
   running.forget();
 }
 
-/** Recreates the workload of a migration on its volumes, if it was deleted with members in the cluster. */
+/** Recreates a migration's workload on its volumes, if it was deleted while its members were in the cluster. */
 export async function resumeMigration(
   running: Running<KubePorts>,
   settle: (spec: EtcdSpec) => Promise<void>,
@@ -24,10 +24,10 @@ export async function resumeMigration(
   const { cluster, request, journal } = running;
   if (!(await mustResume(cluster))) return;
   const { spec } = request;
-  // Certificates and bootstrap settings, as for any cluster that returns to its volumes.
+  // Prepare the certificates and bootstrap settings, as for any cluster that is recreated on its volumes.
   const { migrate: _, ...returning } = spec;
   await settle(returning);
-  // Old members with TLS can be asked only now.
+  // Check again, because old members with TLS could not be queried before.
   if (!(await mustResume(cluster))) return;
   await cluster.ports.kube.apply(
     renderStage(renderingOf(request, await lookAt(cluster, request)), finalStage(spec), false),

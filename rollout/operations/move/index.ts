@@ -5,7 +5,7 @@ import { type KubeObservation, namedOrdinal, type Replacement } from "../../clus
 import { hasOwnLabels, type MemberClaim, misplacedMembers, namesOf } from "../../data";
 import { planReplacements, replaceEach, replacementOf } from "../replace";
 
-/** Moves members whose volumes have another StorageClass than the spec to new volumes, one at a time. */
+/** Moves members whose StorageClass differs from the spec to new volumes, one at a time. */
 export const move: KubeOperation<Replacement[]> = {
   needsKubernetes: true,
   risksData: true,
@@ -42,7 +42,10 @@ export const move: KubeOperation<Replacement[]> = {
   },
 };
 
-/** A claim that somebody else has made may hold more than the member's data, so only a new StorageClass in the config moves it. */
+/**
+ * A PVC that somebody else created may hold more than the member's data, so it moves only when the config's StorageClass
+ * changes.
+ */
 function isSpared({ claim }: MemberClaim, spec: EtcdSpec, previous = spec): boolean {
   return !hasOwnLabels(claim, spec) && previous.storage.className === spec.storage.className;
 }

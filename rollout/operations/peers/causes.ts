@@ -4,7 +4,7 @@ import type { Dial } from "../../members";
 import { tolerate } from "../../ports";
 import { certificatesOf } from "../../x509";
 
-/** The error for dials through the members' Services that have failed, with the cause of the first as far as it can be seen. */
+/** The error message for failed dials through the members' Services, with the likely cause of the first failure. */
 export async function whyUnreachable(cluster: Cluster, failed: Dial[]): Promise<string> {
   const sorted = [...failed].sort(
     (a, b) => a.to.pod.ordinal - b.to.pod.ordinal || a.from.pod.ordinal - b.from.pod.ordinal,

@@ -10,7 +10,7 @@ import { isRegistered, unregistered, unregisterServices } from "./removal";
 export const ADD_PEER_SERVICES: PlanStep = { kind: "add-peer-services" };
 const DROP_PEER_SERVICES: PlanStep = { kind: "drop-peer-services" };
 
-/** Makes the members dial each other through their Services. Members start and join under the names of their pods alone. */
+/** Makes the members dial each other through their Services. Members start and join with only their pod's DNS name. */
 export const addPeerServices: KubeOperation<true> = {
   needsKubernetes: true,
   readOnly: "plan",
@@ -36,7 +36,10 @@ export const addPeerServices: KubeOperation<true> = {
   },
 };
 
-/** The way back, which needs only a quorum. It comes before the peer certificate loses the names of the Services. */
+/**
+ * Reverts `addPeerServices`, and needs only a quorum. It runs before the Service names are removed from the peer
+ * certificate.
+ */
 export const dropPeerServices: KubeOperation<true> = {
   needsKubernetes: true,
   isPlannedOnce: true,
@@ -46,7 +49,8 @@ export const dropPeerServices: KubeOperation<true> = {
     const { spec } = update.request;
     if (spec.service?.stablePeers) return undefined;
     const { members, workload, silence } = (await update.look()).observation;
-    // A cluster without a quorum must get to its repair. For GitOps nobody is asked, and only the last config tells.
+    // Do not block the repair of a cluster without a quorum. With GitOps, no member is queried, so the previous config
+    // decides.
     if (!workload || silence) return undefined;
     return (members?.some((member) => isRegistered(spec, member)) ?? hadServices(update)) || undefined;
   },
@@ -65,8 +69,9 @@ export const dropPeerServices: KubeOperation<true> = {
 };
 
 /**
- * What the operations leave for the verified cluster: members that did not exist or answer at their turn, and another trial
- * once TLS is added, because only then does etcd check the source address of a peer. Returns whether there was any of that.
+ * Finishes these operations once the cluster is verified. It handles members that did not exist or did not answer
+ * earlier, and tests the Services again after TLS is added, because etcd checks a peer's source address only with TLS.
+ * Returns whether there was anything to do.
  */
 export async function reconcilePeerServices(
   cluster: KubeCluster,

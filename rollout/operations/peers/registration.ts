@@ -14,12 +14,13 @@ import {
 } from "../../members";
 import { whyUnreachable } from "./causes";
 
-/** A trial fails after 10 s. A new Service gets so many to reach DNS caches and kube-proxy. */
+/** An attempt fails after 10 s. A new Service gets this many attempts to reach DNS caches and kube-proxy. */
 const TRIALS = Math.ceil(CACHED_MS / 10_000);
 
 /**
- * Registers every voter under its Service, and proves that all others reach it there. No connection ends for that. The leader
- * comes last, because its URL is needed for leases at once. Throws `FatalError` after it has taken back what does not work.
+ * Registers every voter under its Service, and verifies that all other voters reach it there. No connection is closed.
+ * The leader comes last, because lease renewals use its URL immediately. On failure, reverts the URLs that do not work
+ * and throws `FatalError`.
  */
 export async function registerServices(cluster: Cluster): Promise<void> {
   const proven = new Set<string>();
@@ -50,7 +51,7 @@ class Trial {
     this.voters = verdict.voters ?? [];
   }
 
-  /** An interrupted update may have left a registration unproven, so those that exist are tried again. */
+  /** An interrupted update may have left a registration unverified, so existing registrations are tested too. */
   nextGroup(proven: Set<string>): Voter[] {
     const open = this.voters.filter(({ id }) => !proven.has(id));
     const harmless = open.filter((voter) => !this.isUntriedLeader(voter));
@@ -68,7 +69,10 @@ class Trial {
     return stalled;
   }
 
-  /** An address that swallows packets would delay every renewal, so the leader cannot wait for the probes. */
+  /**
+   * An address that drops packets would delay every lease renewal, so check the leader's URL without waiting for the
+   * probes.
+   */
   private async protectLeases(leader: Registration): Promise<Dial[]> {
     const followers = this.voters.filter(({ id }) => id !== leader.id);
     const names = await notForwarding(this.cluster, followers);

@@ -3,7 +3,7 @@ import { type Cluster, ordinalOf } from "../../cluster";
 import { awaitCaches } from "../../members";
 import type { Member } from "../../ports";
 
-/** Leaves each member with the URL of its pod, as soon as DNS leads there. */
+/** Registers each member under its pod URL only, once DNS resolves to the current pods. */
 export async function unregisterServices(cluster: Cluster): Promise<void> {
   const { spec } = cluster;
   await awaitCaches(cluster);

@@ -5,8 +5,8 @@ import { type AccountChange, type KubePorts, tolerate } from "../../ports";
 import { accountStep, addingSteps, changeAccount, neededAccounts, qualifiedSteps } from "../../users";
 
 /**
- * etcd must know a user before a client, or the update itself, signs in with it: those of applications, and those of
- * `tls.qualifiedNamesOnly`. Whatever takes access away waits for the resource of the users, which comes last.
+ * Adds the users of applications and of `tls.qualifiedNamesOnly`, which must exist before a client or the update itself
+ * signs in with them. Changes that revoke access are left to the Authentication resource, which runs last.
  */
 export const addUsersBeforeRestarts: KubeAction = {
   needsKubernetes: true,

@@ -8,7 +8,7 @@ import type { HostFacts, LivePod, Member } from "../../ports";
 import type { ReplacementState } from "./replacement-steps";
 import type { MemberSlot } from "./slot";
 
-/** A host, which has the member's files by now. Its service exists only while a member may run there. */
+/** A host that already has the member's files. Its unit exists only while a member may run there. */
 export class HostSlot implements MemberSlot {
   private readonly name: string;
   private readonly ordinal: number;
@@ -25,7 +25,7 @@ export class HostSlot implements MemberSlot {
     return {};
   }
 
-  /** The address has changed again since an interrupted update, or the new machine is lost, too. */
+  /** True if the address has changed again since an interrupted update, or if the new machine was lost too. */
   async isStale(member: Member): Promise<boolean> {
     if (!isRegisteredAt(member, this.cluster.spec.hosts!.members[this.ordinal]!)) return true;
     if (!member.isLearner || member.clientUrls.length === 0) return false;
@@ -33,7 +33,7 @@ export class HostSlot implements MemberSlot {
     return !hasData || memberId !== member.id;
   }
 
-  /** The data is deleted before the new member is added, so whatever is there afterwards is its own. */
+  /** The data is deleted before the new member is added, so any data found afterwards belongs to the new member. */
   async volume(entry: ReplacementState["entry"]): Promise<VolumeState> {
     if (entry !== undefined && entry !== "former") return "new";
     const { hasData, isInstalled } = await this.facts();
@@ -49,7 +49,7 @@ export class HostSlot implements MemberSlot {
     return this.cluster.ports.hosts.writeBootstrap([this.name], closedBootstrap(this.cluster.spec));
   }
 
-  /** Only a request deletes data. */
+  /** Data is deleted only on request. On a new host, it is moved aside instead. */
   async deleteVolume(): Promise<string> {
     const { cluster, name } = this;
     const reason = this.replacement.reason === "new" ? "set-aside" : "replacement";

@@ -26,14 +26,17 @@ import { dropReplacement, proveReplacement, recordReplacement } from "./replacem
 import type { ReplacementState } from "./replacement-steps";
 import type { MemberSlot } from "./slot";
 
-/** The controller makes its own claim after each failure, which begins a step with a new deadline. */
+/**
+ * After each failure, the controller creates its own PVC, which starts a new step with a new deadline. This limits the
+ * loop.
+ */
 const MOST_LOST_CLAIMS = 10;
 
 /** A pod, and its PersistentVolumeClaim. */
 export class PodSlot implements MemberSlot {
   readonly isBehindService = true;
   private readonly ordinal: number;
-  /** Why the last claim could not be made, until the one in its place is deleted. */
+  /** Why the last PVC could not be created. Cleared when the PVC that the controller created instead is deleted. */
   private refusal: string | undefined;
   private lostClaims = 0;
 
@@ -46,7 +49,7 @@ export class PodSlot implements MemberSlot {
 
   async describe({ workload, pods }: Observation): ReturnType<MemberSlot["describe"]> {
     const claim = await readClaim(this.cluster, this.ordinal);
-    // A member without data has nothing to lose, and its repair must not depend on room for a further volume.
+    // A member without data has nothing to lose, so its repair must not depend on capacity for an extra volume.
     const isEmpty = !claim || claim.status?.phase === "Pending" || hasNoData(this.podIn(pods));
     const storage = ownStorage(workload!, this.cluster.spec);
     return { formerClaim: claim?.metadata.uid, storage, proof: isEmpty ? undefined : "due" };
@@ -57,7 +60,7 @@ export class PodSlot implements MemberSlot {
   }
 
   volume(entry: ReplacementState["entry"]): Promise<VolumeState> {
-    // Once the new member has joined, it needs its volume, whatever that is.
+    // Once the new member has joined, it must keep its volume, whatever the class and size.
     const { storage, formerClaim }: Partial<Replacement> = entry === "joined" ? {} : this.replacement;
     return volumeState(this.cluster, this.ordinal, { formerClaim, storage, isInUse: entry === "joined" });
   }
@@ -78,7 +81,7 @@ export class PodSlot implements MemberSlot {
     return closeBootstrap(this.cluster);
   }
 
-  /** Kubernetes deletes a claim when no pod uses it any more, and the controller then makes both again. */
+  /** Kubernetes deletes a PVC once no pod uses it, and the controller then recreates both. */
   async deleteVolume({ pods }: Members): Promise<string> {
     const { spec } = this.cluster;
     if (this.refusal !== undefined && ++this.lostClaims > MOST_LOST_CLAIMS)
@@ -104,12 +107,12 @@ export class PodSlot implements MemberSlot {
         throw error;
       },
     );
-    // Not earlier: the member must not join on a claim that the controller has made.
+    // Admit the member only now, because it must not join on a PVC that the controller created.
     if ((await volumeState(this.cluster, this.ordinal, this.replacement)) === "new") {
       admitted();
       await admitMember(this.cluster, this.ordinal, members);
     }
-    // While there was no volume, the workload's controller has waited longer and longer. It looks again if the workload changes.
+    // The controller has been backing off while there was no volume. Changing the workload makes it retry.
     await recordReplacement(this.cluster, { replacing: { ...this.replacement, proof: undefined, claim } });
     return "it was created a moment ago";
   }

@@ -24,7 +24,7 @@ import { probeFor } from "./replacement-proof";
 import { proofStep, replacementPlanStep, replacementSteps } from "./replacement-steps";
 
 /**
- * The replacements that are due: an interrupted one, and the one that the config asks for. `asked`: the value of
+ * The replacements that are due: an interrupted one, and the one that the config requests. `asked`: the value of
  * `rollout.replace`, if it is due.
  */
 export async function dueReplacements(
@@ -47,7 +47,7 @@ async function resumed(observation: Observation, spec: EtcdSpec, begun: Replacem
   const { formerId, storage, proof } = fresh;
   const isUntouched = formerId !== undefined && formerId === begun.formerId;
   const claim = await readClaim(observation.cluster, namedOrdinal(spec, begun));
-  // A new value asks for more than the rest: the new member has broken, too.
+  // If the new member has broken too, a new value restarts the replacement instead of finishing it.
   if (begun.token !== readReplacement(observation.workload!).replacing?.token && isBroken(observation, begun))
     return fresh;
   const isLeftOver = claim && isUnwanted(claim, nextStorage(observation.workload!, spec), begun.storage);
@@ -55,14 +55,14 @@ async function resumed(observation: Observation, spec: EtcdSpec, begun: Replacem
   return { ...begun, formerClaim, storage, proof: begun.proof ?? (isUntouched ? proof : undefined) };
 }
 
-/** Whether the member has joined once, and its process fails now. */
+/** Whether the member has joined before, and its process is now failing. */
 function isBroken({ cluster, pods, members = [] }: Observation, replacement: Replacement): boolean {
   const ordinal = namedOrdinal(cluster.spec, replacement);
   const hasJoined = Boolean(memberAt(cluster, ordinal, members)?.clientUrls.length);
   return hasJoined && pods.some((pod) => pod.ordinal === ordinal && !pod.running && pod.trouble !== undefined);
 }
 
-/** A replacement that was interrupted in its proof, and does not continue. A cluster that is down has other needs. */
+/** A replacement that was interrupted during its volume probe and is not resumed. Skipped while the cluster is down. */
 function dropped({ workload, members }: Observation): Replacement[] {
   const { replacing } = readReplacement(workload!);
   return replacing?.proof && members ? [{ ...replacing, proof: "dropped" }] : [];
@@ -76,26 +76,26 @@ export async function replacementOf(observation: Observation, spec: EtcdSpec, to
 }
 
 /**
- * The replacement that an earlier update has begun. As long as the former member is there, it can be called off: then it
- * is undefined.
+ * The replacement that an earlier update began. Undefined if it was cancelled, which is possible until the old member is
+ * removed.
  */
 function begunReplacement(
   { cluster, workload, members }: Observation,
   asked: string | undefined,
 ): Replacement | undefined {
   const { replacing } = readReplacement(workload!);
-  // Its host may have left the config.
+  // Its host may have been removed from the config.
   if (!replacing || replacing.proof === "dropped" || namedOrdinal(cluster.spec, replacing) === undefined)
     return undefined;
   const isAsked = asked !== undefined && withoutToken(asked) === withoutToken(replacing.token);
   if (isAsked && replacing.reason === undefined) return { ...replacing, token: asked };
   const isRemoved = !replacing.proof && members !== undefined && !members.some(({ id }) => id === replacing.formerId);
   if (!isRemoved) return undefined;
-  // The rest of a move is all that a request for the same member needs.
+  // Finishing a move to another StorageClass also satisfies a request to replace the same member.
   return isAsked ? { ...replacing, token: asked, reason: undefined } : replacing;
 }
 
-/** Forgets a replacement that was called off. Otherwise its member would still count after it has left the cluster. */
+/** Clears the record of a cancelled replacement. Otherwise its member would still be counted after leaving the cluster. */
 export async function forgetCalledOff(observation: Observation, asked: string | undefined): Promise<void> {
   const { workload, members, cluster } = observation;
   if (!workload || !members) return;
@@ -103,11 +103,11 @@ export async function forgetCalledOff(observation: Observation, asked: string | 
   if (!replacing || begunReplacement(observation, asked)) return;
   if (replacing.reason === undefined)
     await changeLedger(cluster, (ledger) => withCalledOff(ledger, { kind: "replace", value: replacing.token }));
-  // The record of a proof stays until its probe is removed.
+  // Keep the record until the volume probe is removed.
   if (!replacing.proof) await writeReplacement(cluster.ports, workload, {});
 }
 
-/** What speaks for and against a value of `rollout.replace`. */
+/** Evaluates a value of `rollout.replace`. */
 export function replacementCase(observation: Observation, spec: EtcdSpec, token: string): Case<CodedProblem> {
   const { workload, pods, members } = observation;
   const { replacing } = readReplacement(workload!);
@@ -145,7 +145,7 @@ interface ReplacementsPlan extends Part {
   started: number[];
 }
 
-/** Plans one replacement after the other. Throws `Refusal` if one could cost the quorum or data, or cannot be carried out. */
+/** Plans the replacements in order. Throws `Refusal` if one could lose the quorum or data, or is not possible. */
 export async function planReplacements(before: Observation, replacements: Replacement[]): Promise<ReplacementsPlan> {
   const plan: ReplacementsPlan = { steps: [], notes: [], started: [] };
   let observation = before;
@@ -180,7 +180,7 @@ async function planReplacement(observation: Observation, replacement: Replacemen
   };
 }
 
-/** The record has made its member count. Without it, that may be one that is still joining. */
+/** Recounts the members without the replacement record, which may have counted a member that is still joining. */
 async function afterDrop(observation: Observation): Promise<Observation> {
   const { cluster, workload, pods, members } = observation;
   const size = await readSize(cluster.ports, cluster.spec, { ...workload!, annotations: {} }, members);
@@ -206,7 +206,7 @@ function notesFor({ cluster, pods }: Observation, replacement: Replacement, step
   ];
 }
 
-/** The new member runs on the workload's present template, and is registered under the URL of that. */
+/** The new member runs on the workload's current template, and is registered under the matching peer URL. */
 function afterReplacement(observation: Observation, replacement: Replacement): Observation {
   const { workload, cluster, pods, members = [], leader } = observation;
   const { templateAnnotations: annotations, updateRevision: revision } = workload!;

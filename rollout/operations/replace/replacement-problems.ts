@@ -22,7 +22,7 @@ import { learnerProblem } from "../resize";
 import { healthWithout, isBlamed, withReplaced } from "./replacement";
 import { mayProbe } from "./volume-probe";
 
-/** A problem of the key that asks for the replacement. */
+/** A problem, reported on the config key that requests the replacement. */
 function problem(
   code: FailureCode,
   { cluster }: Observation,
@@ -36,12 +36,12 @@ function problem(
   return { code, path: "etcd:storage.class", value: storage.className, rule, fix };
 }
 
-/** How to do without the replacement. */
+/** Advice on how to withdraw the replacement. */
 function leave({ reason }: Replacement): string {
   return reason !== "class" ? "Leave it out" : "Set it back to what it was";
 }
 
-/** The same rules hold for the member of a new host. */
+/** The same rules apply when a new host's member is added. */
 function verbOf({ reason }: Replacement): string {
   return reason === "new" ? "added" : "replaced";
 }
@@ -55,7 +55,7 @@ export function silentProblem(observation: Observation, replacement: Replacement
   return problem("ETCD_NO_ANSWER", observation, replacement, rule, fix);
 }
 
-/** What etcd itself would refuse, or could not do safely. */
+/** Problems that etcd itself would reject, or could not handle safely. */
 export function membershipProblem(observation: Observation, replacement: Replacement): CodedProblem | undefined {
   const { cluster, members = [] } = observation;
   const { spec } = withReplaced(cluster, replacement);
@@ -82,12 +82,15 @@ export function membershipProblem(observation: Observation, replacement: Replace
   return tooMany && problem("ETCD_MEMBERSHIP_BLOCKED", observation, replacement, tooMany.rule, tooMany.fix);
 }
 
-/** Moves to another StorageClass come last, when all that was wrong is right again: the preview as a whole judges that. */
+/**
+ * Skips moves to another StorageClass. They run last, after all repairs, and the preview's overall health check covers
+ * them.
+ */
 export async function unhealthyProblem(
   observation: Observation,
   replacement: Replacement,
 ): Promise<CodedProblem | undefined> {
-  // No pod is ready before the alarm ends. The gate is asked after that, before the member is removed.
+  // No pod is ready until the alarm is disarmed. The health check runs after that, before the member is removed.
   if (observation.blamed)
     return isBlamed(replacement, observation) ? undefined : silentProblem(observation, replacement);
   if (replacement.reason === "class") return undefined;
@@ -108,7 +111,7 @@ export async function unhealthyProblem(
   );
 }
 
-/** Either the wrong member is named, or several are down. etcd admits no new member as long as a voter is down. */
+/** Either the wrong member is named, or several are down. etcd accepts no new member while a voter is down. */
 function othersDown(observation: Observation, named: string): RuleAndFix | undefined {
   const { members = [] } = observation;
   const isDown = (name: string): boolean => downMembers(observation).includes(name);
@@ -124,13 +127,16 @@ function othersDown(observation: Observation, named: string): RuleAndFix | undef
   };
 }
 
-/** A pod is missing only for a moment, but nobody installs a member on a new machine. */
+/**
+ * A missing pod does not count, because it is soon recreated. A host without a member counts, because nothing installs
+ * one.
+ */
 export function downMembers({ cluster, pods }: Observation): string[] {
   const names = (cluster.spec.hosts?.members ?? pods).map(({ name }) => name);
   return names.filter((name) => !pods.some((pod) => pod.name === name && pod.ready));
 }
 
-/** What speaks against the new volume even before its proof. */
+/** Problems with the new volume that show even before the volume probe runs. */
 export async function volumeProblem(
   observation: KubeObservation,
   replacement: Replacement,
@@ -170,7 +176,7 @@ export async function volumeProblem(
   return volumeSizeProblem(observation, (storage ?? cluster.spec.storage).size);
 }
 
-/** An object of somebody else, which the update would delete as its own probe. */
+/** Finds somebody else's object that has the probe's name, which the update would delete. */
 async function probeNameConflict({ cluster }: KubeObservation): Promise<string | undefined> {
   if (!(await mayProbe(cluster))) return undefined;
   const name = volumeProbeName(cluster.spec);

@@ -16,7 +16,7 @@ import { changeLedger, type Request, skipWarning, withEntry } from "../../reques
 import { proofStep } from "./replacement-steps";
 import { removeProbe, VolumeProbe } from "./volume-probe";
 
-/** Returns the workload that has the record. */
+/** Records the replacement on the workload, and returns the workload. */
 export function recordReplacement(cluster: Cluster, record: ReplacementRecord): Promise<LiveWorkload> {
   return cluster.wait("ETCD_KUBE_ERROR", "the replacement to be recorded", async () => {
     const workload = await cluster.workload();
@@ -30,7 +30,7 @@ export function probeFor(cluster: KubeCluster, workload: LiveWorkload, { storage
   return new VolumeProbe(cluster, workload, storage ?? templateStorage(workload)!);
 }
 
-/** Proves that the member of a recorded replacement can get a new volume. Otherwise ends the replacement, and throws. */
+/** Verifies that the member of a recorded replacement can get a new volume. If not, cancels the replacement and throws. */
 export async function proveReplacement(
   cluster: KubeCluster,
   workload: LiveWorkload,
@@ -40,7 +40,7 @@ export async function proveReplacement(
   const step = proofStep(replacement);
   journal.begin(step);
   try {
-    // That of an interrupted update may have another class or size.
+    // A probe left by an interrupted update may have a different class or size.
     await removeProbe(cluster);
     await probeFor(cluster, workload, replacement).run(namedOrdinal(cluster.spec, replacement));
     await removeProbe(cluster);
@@ -51,7 +51,7 @@ export async function proveReplacement(
   journal.note(step, "UpdateDatabase");
 }
 
-/** Ends a replacement that has not touched its member. */
+/** Cancels a replacement that has not touched its member yet. */
 export async function dropReplacement(cluster: KubeCluster): Promise<void> {
   await removeProbe(cluster);
   await recordReplacement(cluster, {});
@@ -60,7 +60,7 @@ export async function dropReplacement(cluster: KubeCluster): Promise<void> {
 /** Returns the message for the user. */
 async function giveUp(cluster: KubeCluster, replacement: Replacement, failure: string): Promise<string> {
   const { token, reason, storage = cluster.spec.storage } = replacement;
-  // First of all: the next update would continue a replacement that counts as begun.
+  // Record this first, or the next update would resume the replacement.
   await recordReplacement(cluster, { replacing: { ...replacement, proof: "dropped" } });
   const rule = `${withoutToken(token)} keeps its volume, because a new one did not work: ${failure}`;
   const fix =
@@ -68,7 +68,7 @@ async function giveUp(cluster: KubeCluster, replacement: Replacement, failure: s
   const request: Request = { kind: "replace", value: token };
   const ledger =
     reason === undefined && (await changeLedger(cluster, (all) => withEntry(all, { ...request, declined: rule })));
-  // The next update cleans up what this one cannot, and the reason above must not get lost.
+  // Ignore a failure here: the next update cleans up, and the reason above must still be reported.
   await dropReplacement(cluster).catch(failedStep);
   if (ledger) return skipWarning(request, ledger, `${rule}. ${fix}`);
   return describeProblem(problem("storage.class", storage.className, rule, `${fix}, or set it back to what it was`));

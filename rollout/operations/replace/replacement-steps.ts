@@ -4,29 +4,30 @@ import type { VolumeState } from "../../data";
 import type { PlanStep, ReplacementStep } from "../../plan";
 import { allSteps } from "../../restarts";
 
-/** The member that is being replaced, at one moment. */
+/** The state of the member that is being replaced. */
 export interface ReplacementState {
   member: string;
   /**
-   * Its entry in the member list: the `former` member, or the new one, which is `added` as a learner, has `joined`, or
-   * is a `voter`. Absent: the former member was removed.
+   * Its entry in the member list. `former` is the old member. The new member is first `added` as a learner, then has
+   * `joined`, and finally is a `voter`. Absent if the old member was removed and the new one is not added yet.
    */
   entry?: "former" | "added" | "joined" | "voter" | undefined;
   volume: VolumeState;
-  /** Whether the alarm CORRUPT names the former member. etcd raises it again as long as that is there. */
+  /** Whether the CORRUPT alarm names the old member. etcd keeps raising the alarm while that member is in the cluster. */
   isBlamed?: boolean;
-  /** The new volume, if the update makes it. */
+  /** The new volume, if the update creates it. */
   storage?: EtcdSpec["storage"] | undefined;
-  /** The member that takes over the leadership; absent if the former member does not lead. */
+  /** The next leader; absent if the old member is not the leader. */
   successor?: string | undefined;
 }
 
 /**
- * The next step of a replacement; undefined if the new member has a vote. As with `nextSizeStep`, preview and update both
- * take their steps from here.
+ * The next step of a replacement; undefined once the new member is a voter. As with `nextSizeStep`, both the preview and
+ * the update take their steps from here.
  *
- * The volume is deleted as long as nobody is registered: etcd does not start a new member on the data of another one.
- * A volume that the update makes comes after the learner: the pod follows it at once, and would exit if it could not join.
+ * The volume is deleted while no member is registered, because etcd does not start a new member on another member's data.
+ * If the update creates the volume, it adds the learner first, because the pod starts immediately and exits if it cannot
+ * join.
  */
 export function nextReplacementStep(state: ReplacementState): ReplacementStep | undefined {
   const { member, entry, volume, storage, successor } = state;
@@ -67,12 +68,12 @@ export function replacementSteps(observed: ReplacementState): ReplacementStep[] 
   return allSteps(observed, nextReplacementStep, afterStep).steps;
 }
 
-/** The member has no vote while it is away, so the others keep their quorum however few they are. */
+/** The member has no vote during its replacement, so the others keep their quorum however few they are. */
 export function replacementPlanStep(step: ReplacementStep, spec: EtcdSpec, { reason }: Replacement): PlanStep {
   return { during: reason === "new" ? "scale-up" : "replace", ...step, onHosts: spec.hosts !== undefined };
 }
 
-/** The step before all others: they begin only when a new volume is known to work. */
+/** The first step. The other steps begin only once a new volume is known to work. */
 export function proofStep({ token, proof }: Replacement): PlanStep {
   return { during: "replace", kind: proof === "due" ? "prove-volume" : "drop-probe", member: withoutToken(token) };
 }

@@ -33,17 +33,17 @@ import { recordReplacement } from "./replacement-proof";
 import { nextReplacementStep, proofStep, type ReplacementState, replacementPlanStep } from "./replacement-steps";
 import type { MemberSlot } from "./slot";
 
-/** Whether the alarm CORRUPT names the former member, and no other. */
+/** Whether the CORRUPT alarm names the old member and no other. */
 export function isBlamed({ formerId }: Replacement, { blamed }: Pick<Observation, "blamed">): boolean {
   return blamed?.every((id) => id === formerId) ?? false;
 }
 
-/** The cluster with the member of a replacement, also if that broke before it got its vote. */
+/** The cluster including the replaced member, even if that member broke before its promotion. */
 export function withReplaced(cluster: Cluster, replacement: Replacement): Cluster {
   return cluster.ofSize(Math.max(cluster.spec.replicas, namedOrdinal(cluster.spec, replacement) + 1));
 }
 
-/** How far a replacement has got. */
+/** Reads the progress of a replacement. */
 export async function readState(
   cluster: Cluster,
   replacement: Replacement,
@@ -76,18 +76,21 @@ interface Observed extends Members {
 }
 
 /**
- * Replaces one member: removes it, deletes its volume, and adds it again, so that it copies the others' data. All others
- * must be healthy before each step that changes the membership. An interrupted replacement is continued from what the
- * cluster shows.
+ * Replaces one member: removes it, deletes its volume, and adds it again, so that it copies the data from the others. All
+ * other members must be healthy before each membership change. An interrupted replacement resumes from the observed
+ * state.
  */
 export class MemberReplacement implements StepwiseChange<Observed, ReplacementStep> {
   private readonly cluster: Cluster;
   private readonly ordinal: number;
   private readonly name: string;
-  /** Whether the volumes were marked before the promotion. */
+  /** Whether the PVCs have been annotated, which precedes the promotion. */
   private marked = false;
   private readonly slot: MemberSlot;
-  /** A member that is admitted together with its volume may join before the next look. The record has its start all the same. */
+  /**
+   * A member admitted along with its volume may join before the next observation. This flag still records its `start`
+   * step.
+   */
   private isStarting = false;
 
   constructor(
@@ -104,14 +107,14 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
   async run(): Promise<void> {
     const { cluster, replacement, journal } = this;
     const { token: value, reason, proof } = replacement;
-    // The member list alone shows how far a new host has got.
+    // For a new host, the member list alone shows the progress.
     if (reason === "new") return carryOutSteps(cluster, journal, this);
     if (proof === "dropped") {
       await this.slot.drop?.();
       journal.note(proofStep(replacement), "UpdateDatabase");
       return;
     }
-    // Before the first step: afterwards nothing else tells the new member from the former one.
+    // Record this before the first step, because afterwards nothing else distinguishes the new member from the old one.
     const workload = await recordReplacement(cluster, { replacing: replacement });
     if (reason === undefined)
       await changeLedger(cluster, (ledger) => withEarlier(ledger, [{ kind: "replace", value }]));
@@ -144,7 +147,7 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
     switch (kind) {
       case "disarm":
         if (state.isBlamed) return false;
-        // The leadership goes only to a pod that is ready.
+        // The leadership is transferred only to a ready pod.
         return pods.every(({ name, ready }) => ready || name === this.name) || "the other members are not ready yet";
       case "move-leader":
         return successor === undefined;
@@ -196,7 +199,7 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
     const health = this.health(look);
     const shut = await health.problem();
     if (shut) return shut;
-    // The former member may have been joining, with settings that would admit its pod too early.
+    // The old member may have been joining, and its bootstrap settings would admit the new pod too early.
     await this.slot.close();
     const { name, slot } = this;
     const member = {
@@ -208,7 +211,7 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
   }
 
   private async promote(look: Observed): Promise<string | undefined> {
-    // From now on, the new member needs its data like any other.
+    // From here on, the new member depends on its data like any other member.
     if (!this.marked) {
       await this.slot.close();
       await this.slot.settle?.();
@@ -222,7 +225,10 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
   }
 }
 
-/** The health of all but the replaced member. Pods of members that were removed wait for their own replacement. */
+/**
+ * Checks the health of all but the replaced member. Also skips the pods of removed members, which await their own
+ * replacement.
+ */
 export function healthWithout(cluster: Cluster, replaced: string, members: Member[]): HealthCheck {
   const removed = [...Array(cluster.spec.replicas).keys()].filter((ordinal) => !memberAt(cluster, ordinal, members));
   const names = removed.map((ordinal) => memberName(cluster.spec, ordinal));

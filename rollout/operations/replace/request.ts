@@ -16,7 +16,7 @@ function caseOf(asking: Asking): Case {
   const { observation, spec, review } = asking;
   const { value } = asking.request;
   if (restores(review, observation)) return declined("this update restores the data of all members");
-  // Members are added after a replacement, which would wait for this one's pod for ever.
+  // Members are added only after replacements, so this replacement would wait forever for the pod.
   if (!spec.hosts && namedOrdinal(spec, { token: value }) >= observation.workload!.replicas)
     return declined(`${withoutToken(value)} is not a member yet`);
   const found = replacementCase(observation, spec, value);
@@ -36,11 +36,11 @@ function declined(rule: string): Case {
   return { isBegun: false, isCalledFor: false, problem };
 }
 
-/** Advice must not repeat a name that is known to be the wrong one. */
+/** The member that the user probably meant, so that the advice does not repeat a name that is known to be wrong. */
 function meantMember({ request, observation }: Asking): string | undefined {
   const { blamed, damaged, members } = observation;
   const named = withoutToken(request.value);
-  // No pod is ready during the alarm CORRUPT.
+  // No pod is ready while the CORRUPT alarm is raised.
   if (blamed) return damaged === named ? undefined : damaged;
   const down = downMembers(observation);
   return !down.includes(named) && (down.length === 1 || members) ? down[0] : undefined;

@@ -4,26 +4,26 @@ import type { Members } from "../../members";
 import type { LivePod, LiveWorkload, Member } from "../../ports";
 import type { ReplacementState } from "./replacement-steps";
 
-/** The place of one member during its replacement: a pod with its volume, or a host. */
+/** Where a member runs during its replacement: a pod with its volume, or a host. */
 export interface MemberSlot {
   readonly isBehindService?: boolean;
-  /** What the record of a new replacement needs of the former member's volume. */
+  /** The details of the old member's volume to record for a new replacement. */
   describe(observation: Observation): Promise<Pick<Replacement, "formerClaim" | "storage" | "proof">>;
-  /** Whether this entry of the member list must go, although it is not the recorded one. */
+  /** Whether this member list entry must be removed, even though it is not the recorded old member. */
   isStale(member: Member): Promise<boolean>;
   volume(entry: ReplacementState["entry"]): Promise<VolumeState>;
-  /** The process of the former member, if it can be asked to hand the leadership over. */
+  /** The old member's process, if it can be asked to transfer the leadership. */
   formerPod(pods: LivePod[]): Promise<LivePod | undefined>;
-  /** Shows that a new volume will work. Throws if not. */
+  /** Verifies that a new volume will work. Throws if not. */
   prove?(workload: LiveWorkload, journal: Journal): Promise<void>;
-  /** Ends a replacement in its proof. */
+  /** Cancels a replacement that is still at its volume probe. */
   drop?(): Promise<void>;
-  /** From now on, no member starts there without data. */
+  /** Closes the bootstrap settings, so that no member can start there without data. */
   close(): Promise<void>;
-  /** These return why their result is not there yet. `admitted`: is called before the member may join. */
+  /** The next three methods return why their result is still pending. `admitted` is called before the member may join. */
   deleteVolume(look: Members): Promise<string>;
   createVolume?(look: Members, admitted: () => void): Promise<string>;
   letJoin(look: Members): Promise<string>;
-  /** Marks the volume as that of a member. */
+  /** Annotates the volume as belonging to a member. */
   settle?(): Promise<void>;
 }

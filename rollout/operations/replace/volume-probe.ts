@@ -7,7 +7,7 @@ import { HeldUp, removeJob, runJob } from "../snapshot";
 
 const CLAIM = "PersistentVolumeClaim";
 
-/** Shows that a member can get a new volume and write to it, as far as the user's rights allow. */
+/** Verifies that a member can get a new volume and write to it, as far as the user's permissions allow. */
 export class VolumeProbe {
   private readonly name: string;
 
@@ -19,7 +19,7 @@ export class VolumeProbe {
     this.name = volumeProbeName(cluster.spec);
   }
 
-  /** What it cannot show, and what it cannot take away. */
+  /** Warns about what the probe cannot verify or cannot clean up. */
   async warnings(): Promise<string[]> {
     const { cluster } = this;
     const { className, isStatic, retains } = await readSupply(cluster, this.workload, this.storage);
@@ -32,7 +32,7 @@ export class VolumeProbe {
       : [];
   }
 
-  /** Throws why the member would not get them. The caller removes the probe. */
+  /** Throws if the member would not get a writable volume. The caller removes the probe. */
   async run(ordinal: number): Promise<void> {
     const { cluster, workload, storage } = this;
     const { className, isStatic } = await cluster.retry("the StorageClass", () =>
@@ -48,7 +48,7 @@ export class VolumeProbe {
     if (isStatic === undefined) await this.assertProvisioned();
   }
 
-  /** A claim would leave the spare volume released, and none for the member. */
+  /** A probe PVC would leave the spare static volume Released, and none would be left for the member. */
   private async assertSpare(ordinal: number, className: string): Promise<void> {
     const { cluster } = this;
     const { size } = this.storage;
@@ -94,7 +94,7 @@ export class VolumeProbe {
   }
 }
 
-/** Waits until Job and claim are gone: they count against the quota that the member needs. */
+/** Waits until the Job and PVC are gone, because they count against the quota that the member needs. */
 export async function removeProbe(cluster: KubeCluster): Promise<void> {
   const name = volumeProbeName(cluster.spec);
   if (!(await cluster.retry("the user's permissions", () => mayProbe(cluster)))) return;

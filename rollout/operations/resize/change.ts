@@ -38,17 +38,14 @@ const CONDITIONS: Record<SizeStep["kind"], ConditionType> = {
   stop: "UpdateEtcdPetSet",
 };
 
-/** The members at one moment. */
+/** One observation of the members. */
 interface Observed extends Members {
   state: SizeState;
 }
 
-/**
- * Changes the number of members, one at a time. An interrupted change is continued, or reverted, from what the cluster
- * shows.
- */
+/** Changes the number of members, one at a time. An interrupted change is resumed or reverted from the observed state. */
 export class SizeChange implements StepwiseChange<Observed, SizeStep> {
-  /** The new member whose volume was marked before its promotion. */
+  /** The ordinal of the new member whose PVC has been annotated for its promotion. */
   private marked: number | undefined;
 
   constructor(
@@ -56,7 +53,7 @@ export class SizeChange implements StepwiseChange<Observed, SizeStep> {
     /** Renders the workload after the change. */
     private readonly rendering: Rendering,
     private readonly journal: Journal,
-    /** The volumes of new members, if the update makes them. */
+    /** Class and size of the new members' volumes, if the update creates them. */
     private readonly storage: EtcdSpec["storage"] | undefined,
     private readonly target = rendering.spec.replicas,
   ) {}
@@ -132,7 +129,7 @@ export class SizeChange implements StepwiseChange<Observed, SizeStep> {
     if (shut) return shut;
     const [problem] = await usedVolumes(this.cluster.ofSize(ordinal + 1), ordinal, look.state.pods);
     if (problem) throw new FatalError("ETCD_OLD_VOLUMES_FOUND", describeProblem(problem));
-    // The settings name the members of the cluster: the new one is not among them until its promotion.
+    // The bootstrap settings list the cluster's members, and include the new one only after its promotion.
     await closeBootstrap(this.cluster.ofSize(ordinal));
     return addLearner(health, ordinal, look);
   }
@@ -148,13 +145,13 @@ export class SizeChange implements StepwiseChange<Observed, SizeStep> {
 
   private async promote(ordinal: number, look: Observed): Promise<string | undefined> {
     const { members } = look.state;
-    // It has begun to join in an earlier update, and rolling restarts leave it out. It may have failed for its settings.
+    // The learner may have failed on the settings of an earlier update, and rolling restarts skip learners.
     const pod = look.pods.find((each) => each.ordinal === ordinal);
     if (pod && pod.annotations[TEMPLATE_HASH] !== look.workload.templateAnnotations[TEMPLATE_HASH]) {
       const problem = !pod.terminating && (await tryStop(this.cluster, { reason: "learner", pod }));
       return problem || "it restarts with the present settings";
     }
-    // From now on, the new member needs its data like any other.
+    // From here on, the new member depends on its data like any other member.
     if (this.marked !== ordinal) {
       await closeBootstrap(this.cluster.ofSize(members));
       await markVolumes(this.cluster.ofSize(ordinal + 1));
@@ -167,14 +164,15 @@ export class SizeChange implements StepwiseChange<Observed, SizeStep> {
     const { members, joining } = look.state;
     if (joining) {
       await closeBootstrap(this.cluster.ofSize(members));
-      // Its volume has no mark yet. If this update ends here, the next one must not start a new member on this data.
+      // A learner's PVC is not annotated yet. If this update stops here, the next one must not start a new member on its
+      // data.
       await markLeft(this.cluster, ordinal);
     }
     const name = memberName(this.cluster.spec, ordinal);
     const pod = look.pods.find((each) => each.name === name);
     const member = { ...memberAt(this.cluster, ordinal, look.members)!, name, pod, isBehindService: true };
     const cluster = this.cluster.ofSize(members);
-    // Once it has stopped, a quota may keep its pod from coming back.
+    // Once the member has stopped, a quota may prevent its pod from being recreated.
     const health = new HealthCheck(cluster, (exempt) => readHealth(cluster, exempt, [], exempt ? [exempt] : []));
     return removeMember(health, member, look.pods);
   }
@@ -191,7 +189,7 @@ export class SizeChange implements StepwiseChange<Observed, SizeStep> {
     return problem ?? "its pod is still there";
   }
 
-  /** The workload with so many pods. The last manifest is the one that Pulumi applies as well. */
+  /** The workload with this many replicas. The final manifest is the same one that Pulumi applies. */
   private sized(replicas: number, live: LiveWorkload): KubeObject {
     const { spec } = this.rendering;
     const sized = { ...this.rendering, spec: { ...spec, replicas } };
@@ -205,7 +203,7 @@ export class SizeChange implements StepwiseChange<Observed, SizeStep> {
     return manifest;
   }
 
-  /** The health of a cluster of so many members. */
+  /** The health check for a cluster with this many members. */
   private health(members: number): HealthCheck {
     return new HealthCheck(this.cluster.ofSize(members));
   }

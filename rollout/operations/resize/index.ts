@@ -14,7 +14,7 @@ export { planSize, TWO_MEMBERS } from "./plan";
 export { learnerProblem } from "./problems";
 export { scaleBack, scaledDownProblems } from "./scale-back";
 
-/** Adds and removes members, one at a time, until there are as many as the spec has. */
+/** Adds or removes members, one at a time, until their number matches the spec. */
 export const resize: KubeOperation<SizePlan> = {
   needsKubernetes: true,
   readOnly: "plan",
@@ -27,10 +27,11 @@ export const resize: KubeOperation<SizePlan> = {
   async problems(planning, { steps }) {
     const { spec } = planning.request;
     const { observation, hasOtherData, isRevived } = await planning.look();
-    // Until the repair is done, nobody can tell how far an earlier change has come, so no value of `replicas` would pass.
+    // Until the repair is done, the progress of an earlier resize is unknown, so every value of `replicas` would be
+    // refused.
     const isUnfinished = planning.previous !== undefined && planning.previous.replicas !== observation.size?.pods;
     if (isRevived && isUnfinished) return [];
-    // The volumes that would be in the way are deleted before.
+    // If the data is replaced, any conflicting volumes are deleted first.
     const problems = hasOtherData ? [] : await sizeProblems(observation, spec, steps);
     const { workload, cluster } = (await planning.live()).observation;
     const own = steps.some(({ kind }) => kind === "start") && workload && ownStorage(workload, spec);
@@ -67,7 +68,10 @@ export const resize: KubeOperation<SizePlan> = {
   },
 };
 
-/** New members start on the template that the others have by now. `target`: if it stops short of `replicas`. */
+/**
+ * New members start on the template that the others run at this point. `target`: a size at which to stop short of
+ * `replicas`.
+ */
 export async function changeSize(running: Running<KubePorts>, target?: number): Promise<void> {
   const { request, journal } = running;
   const state = await running.look();

@@ -4,21 +4,21 @@ import { pickSuccessor } from "../../members";
 import type { PlanStep, SizeStep } from "../../plan";
 import type { LivePod } from "../../ports";
 
-/** The members while their number is being changed. */
+/** The state of the members during a resize. */
 export interface SizeState extends Size {
   /** Name of the leader; absent if it is not known. */
   leader?: string | undefined;
-  /** The pods among which its heir is chosen. */
+  /** The pods from which the next leader is chosen. */
   candidates?: LivePod[] | undefined;
 }
 
 /**
- * The next step towards the spec's `replicas`; undefined if the members are as many as that. This function alone
- * defines the order of the steps. A preview applies it repeatedly to the observed state (`afterStep`). An update
- * observes the cluster, does the step, and observes again.
+ * The next step towards the spec's `replicas`; undefined once that size is reached. Only this function defines the order
+ * of the steps. A preview applies it repeatedly to the observed state (`afterStep`). An update observes the cluster, runs
+ * the step, and observes again.
  *
- * One member is added at a time, because etcd allows one learner by default. Members leave from the highest ordinal
- * down, because the workload deletes pods in this order.
+ * Members are added one at a time, because etcd allows one learner by default. They are removed from the highest ordinal
+ * down, because the workload deletes pods in that order.
  */
 export function nextSizeStep(state: SizeState, spec: EtcdSpec): SizeStep | undefined {
   const { members, pods, joining } = state;
@@ -33,7 +33,7 @@ export function nextSizeStep(state: SizeState, spec: EtcdSpec): SizeStep | undef
   if (pods > members) return { kind: "stop", member: name(pods - 1) };
   if (target === members) return undefined;
   const member = name(members - 1);
-  // A member that stays takes over.
+  // The next leader must be a member that stays.
   const successor = pickSuccessor((state.candidates ?? []).filter(({ ordinal }) => ordinal < target))?.name ?? name(0);
   return state.leader === member ? { kind: "move-leader", member, successor } : { kind: "remove", member };
 }

@@ -6,7 +6,7 @@ import type { LivePod, Member } from "../../ports";
 import { allSteps } from "../../restarts";
 import { afterStep, nextSizeStep, type SizeState } from "./next-step";
 
-/** How the cluster gets as many members as the spec has. */
+/** The steps that bring the cluster to the spec's size. */
 export interface SizePlan {
   steps: SizeStep[];
   notes: string[];
@@ -25,7 +25,7 @@ export function planSize(
   return { steps, notes: notesFor(size.members, spec.replicas) };
 }
 
-/** The cluster afterwards, as far as further steps depend on it. */
+/** The cluster after the resize, in as much detail as later steps need. */
 export function afterResize(observation: KubeObservation, { steps }: SizePlan, spec: EtcdSpec): KubeObservation {
   const { members = [], cluster } = observation;
   const successor = steps.findLast((step) => step.kind === "move-leader")?.successor;
@@ -34,7 +34,7 @@ export function afterResize(observation: KubeObservation, { steps }: SizePlan, s
   return withNewMembers({ ...observation, cluster: cluster.ofSize(spec.replicas), members: after, ...leader });
 }
 
-/** One of them may be the oldest by the time that the leadership moves. */
+/** Adds the new members, because one of them may be the oldest by the time the leadership is transferred. */
 function withNewMembers(observation: KubeObservation): KubeObservation {
   const { cluster, workload, size, pods, members = [] } = observation;
   const { templateAnnotations: annotations, updateRevision: revision } = workload!;

@@ -15,8 +15,8 @@ interface Shortfall {
 }
 
 /**
- * Gives voters their pods back after `kubectl scale`. It needs the member list, so a cluster that somebody has stopped in this
- * way stays stopped.
+ * Restores the pods of voters that `kubectl scale` has removed. It needs the member list, so a cluster that somebody has
+ * stopped this way stays stopped.
  */
 export const scaleBack: KubeOperation<Shortfall> = {
   needsKubernetes: true,
@@ -54,7 +54,7 @@ export const scaleBack: KubeOperation<Shortfall> = {
   async run({ cluster, journal }, { replicas, ordinals, step }) {
     await scale(cluster, replicas);
     const look = async (): Promise<{ done: undefined } | string> => {
-      // A member that cannot start is a matter for the steps that follow.
+      // Later steps deal with a member that cannot start.
       const settled = (await cluster.allPods()).filter(({ ready, exit }) => ready || exit);
       const missing = ordinals.find((ordinal) => !settled.some((pod) => pod.ordinal === ordinal));
       return missing === undefined ? { done: undefined } : `${memberName(cluster.spec, missing)} is not ready`;
@@ -64,7 +64,7 @@ export const scaleBack: KubeOperation<Shortfall> = {
   },
 };
 
-/** The problem that no member answers, and that the workload has fewer pods than the cluster has members. */
+/** Reports a problem if no member answers and the workload has fewer replicas than the cluster has members. */
 export async function scaledDownProblems({ cluster, workload, members }: KubeObservation): Promise<CodedProblem[]> {
   if (!workload || members) return [];
   const { spec } = cluster;
@@ -72,7 +72,7 @@ export async function scaledDownProblems({ cluster, workload, members }: KubeObs
   const beyond = [...Array(MOST_MEMBERS).keys()].slice(workload.replicas);
   const known = beyond.filter((ordinal) => shutsOut(spec, bootstrap, ordinal));
   if (known.length === 0) return [];
-  // The bootstrap settings name a member that has left until the end of that update.
+  // The bootstrap settings still list a removed member until the update that removed it has finished.
   const left = (await readClaims(cluster)).filter(({ claim }) => hasLeft(claim)).map(({ ordinal }) => ordinal);
   const count = Math.max(0, ...known.flatMap((ordinal) => (left.includes(ordinal) ? [] : ordinal + 1)));
   if (count === 0) return [];

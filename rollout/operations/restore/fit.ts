@@ -4,8 +4,8 @@ import type { MemberStorage } from "../../ports";
 import type { Trial } from "./target";
 
 /**
- * Makes the data of a trial fit for the members of the spec: small enough, and without the alarms of its time. Returns
- * these alarms.
+ * Prepares the data of a test restore for the spec's members: shrinks it to fit, and disarms the alarms stored in it.
+ * Returns those alarms.
  */
 export async function makeFit(cluster: Cluster, trial: Trial): Promise<string[]> {
   const { ports, spec } = cluster;
@@ -27,7 +27,7 @@ export async function makeFit(cluster: Cluster, trial: Trial): Promise<string[]>
   );
 }
 
-/** A restore drops the history anyway. Returns the new size. */
+/** Compacts and defragments the data, since a restore drops the history anyway. Returns the new size. */
 async function shrink(cluster: Cluster, trial: Trial, size: number): Promise<number> {
   const { etcd } = cluster.ports;
   const deadlineMs = Math.max(cluster.spec.rollout.stepTimeoutSeconds * 1000, timeFor(size));

@@ -14,7 +14,10 @@ export { planRestore } from "./restore-plan";
 export { callOffStep } from "./restore-steps";
 export { scale } from "./restore-workload";
 
-/** Replaces the data of the cluster by that of a snapshot, or of one member. The work: which, if it is not an unfinished one. */
+/**
+ * Replaces the cluster's data with a snapshot or with one member's data. `asked` names the source, and is undefined if
+ * only an unfinished restore is due.
+ */
 export const restore: Operation<{ asked: string | undefined }> = {
   isPlannedOnce: true,
   readOnly: "skip",
@@ -54,7 +57,7 @@ export const restore: Operation<{ asked: string | undefined }> = {
     if (!state) return;
     await new DataRestore(observation, request.spec, state, ledger, journal).run();
     if (asked === undefined || asked === state.goal) return;
-    // That was an unfinished one, whose data clients use.
+    // That only completed an unfinished restore whose data clients already use. Now run the requested one.
     running.forget();
     await running.reviewRequests(DESTRUCTIVE);
     const next = await restore.due(running);

@@ -3,11 +3,11 @@ import { type Observation, Refusal } from "../../cluster";
 import { hasLostData } from "../../data";
 import { dataRequest, entryFor, type Ledger, type Request, readLedger, requestProblem, unused } from "../../requests";
 
-/** So many members have lost their data that none can be replaced. */
+/** So many members have lost their data that none of them can be replaced. */
 interface LostQuorum {
-  /** Their names, as one text. */
+  /** Their names, joined for a message. */
   lost: string;
-  /** The values of `rollout.recover` that can help, as one text; empty if no member has data. */
+  /** The usable values of `rollout.recover`, joined for a message; empty if no member has data. */
   values: string;
 }
 
@@ -33,7 +33,7 @@ export async function lostDataCause(observation: Observation): Promise<string | 
   return `${cause}. If no volume comes back, ${fix}: see ${cluster.platform.words.lostMajority}`;
 }
 
-/** A warning would let the update wait for minutes, for members that cannot start. */
+/** Refuses instead of warning, because the update would otherwise wait for minutes for members that cannot start. */
 export function refuseUsedRecovery(observation: Observation, request: Request, ledger: Ledger): void {
   const found = lostQuorum(observation, ledger);
   if (!found) return;

@@ -27,7 +27,7 @@ import { requireWorkload } from "./restore-workload";
 import type { RestoreTarget, Trial, TrialTask } from "./target";
 import { errorOf, meetTrial, NOT_STARTED, trialClient } from "./trial";
 
-/** The first member is that of the host with the data. A member that is stopped has no service, so no reboot starts it. */
+/** The first member runs on the host that has the data. A stopped member has no unit, so a reboot does not start it. */
 export const ON_HOSTS: RestoreTarget<HostsPorts> = {
   async claims({ ports, spec }, names) {
     const facts = await ports.hosts.survey();
@@ -44,7 +44,7 @@ export const ON_HOSTS: RestoreTarget<HostsPorts> = {
     return (await ON_HOSTS.claims(cluster, claimNames(cluster.spec))).length > 0 ? cluster.spec.replicas : 0;
   },
 
-  /** An update may have been killed when it had stopped only some. */
+  /** An update may have been killed after stopping only some of the members. */
   isStopped: ({ cluster, pods, members }) => !members && pods.length < cluster.spec.replicas,
 
   async firstFor(cluster, goal) {
@@ -102,7 +102,7 @@ export const ON_HOSTS: RestoreTarget<HostsPorts> = {
 
   async start({ cluster }, spec, first) {
     const name = memberName(spec, first);
-    // A replacement that was interrupted would go on.
+    // Clear the record of an interrupted replacement, which would otherwise resume.
     await cluster.retry("the first member to be prepared", async () =>
       writeReplacement(cluster.ports, await requireWorkload(cluster), {}),
     );
@@ -120,7 +120,7 @@ export const ON_HOSTS: RestoreTarget<HostsPorts> = {
     return cluster.retry("the members to start", async () => {
       await ports.hosts.writeBootstrap(names, closedBootstrap(spec));
       await ports.hosts.start(names);
-      // The update mends lost files only after the restore, which waits for these members.
+      // The update's usual repair of lost files comes after the restore, which waits for these members.
       await ports.hosts.restoreFolders(await ports.hosts.lostFolders());
     });
   },
@@ -142,13 +142,13 @@ function endTrials(cluster: HostsCluster, copies: string[]): Promise<void> {
   );
 }
 
-/** The copy of a trial whose result is not kept. */
+/** The name of the copy for a test restore whose result is discarded. */
 const SCRATCH = "trial";
 
-/** So many of the newest snapshots of each host are named if one is not found. */
+/** How many of each host's newest snapshots to list if the requested one is not found. */
 const NAMED = 3;
 
-/** The first host that has a snapshot, or why none is found. */
+/** The first host that has the snapshot, or why none has it. */
 async function findSnapshot(
   { ports, spec }: HostsCluster,
   snapshot: string,
@@ -178,7 +178,7 @@ async function placeOf(cluster: HostsCluster, from: TrialSource): Promise<Pick<H
   return { host: holder.name, from: { copy: from.claim } };
 }
 
-/** The trial runs on the host that has the data. */
+/** The test restore runs on the host that has the data. */
 async function startHostTrial(cluster: HostsCluster, { from, into = SCRATCH }: TrialTask): Promise<Trial> {
   const { ports, spec } = cluster;
   const { host, ...source } = await cluster.retry("the data to be found", () => placeOf(cluster, from));

@@ -18,7 +18,7 @@ export const ON_KUBERNETES: RestoreTarget<KubePorts> = {
     return names.filter((_, index) => found[index] !== undefined);
   },
 
-  /** Who deletes a claim gives its data up. */
+  /** A PVC that is being deleted does not count: whoever deleted it has discarded its data. */
   async hasVolume(cluster, name) {
     const claim = await cluster.get("v1", CLAIM, name);
     const { phase = "Bound" } = (claim?.status ?? {}) as { phase?: string };
@@ -45,7 +45,7 @@ export const ON_KUBERNETES: RestoreTarget<KubePorts> = {
     return problems.length > 0 ? problems : classProblems(cluster);
   },
 
-  /** With the node on which the member's pod has the volume attached. */
+  /** Includes the node to which the member's volume is attached. */
   async sourceOf(cluster, { name, claim }) {
     const pod = await cluster.get("v1", "Pod", name);
     return { claim, node: (pod?.spec as { nodeName?: string } | undefined)?.nodeName };
@@ -83,7 +83,7 @@ async function startTrialJob(cluster: KubeCluster, task: TrialTask): Promise<Tri
   return awaitJob(cluster, name, "the test restore", look, mostData(spec));
 }
 
-/** Deletes claims, and waits until they are gone. The pod of a Job keeps its claims, also after its end. */
+/** Deletes PVCs and waits until they are gone. A Job's pod blocks the deletion of its PVCs even after it has finished. */
 export async function deleteClaims(cluster: KubeCluster, names: string[]): Promise<void> {
   const { spec } = cluster;
   await removeJob(cluster, restoreJobName(spec));
@@ -98,7 +98,7 @@ export async function deleteClaims(cluster: KubeCluster, names: string[]): Promi
   }
 }
 
-/** Makes a claim as the spec wants it: the workload's template has the size of the first day. Returns its uid. */
+/** Creates a PVC from the spec, because the volume claim template still has the original size. Returns its uid. */
 export function createClaim(cluster: KubeCluster, name: string): Promise<string> {
   return cluster.retry(`${CLAIM} ${name} to be created`, async () => {
     const workload = await requireWorkload(cluster);
@@ -109,7 +109,7 @@ export function createClaim(cluster: KubeCluster, name: string): Promise<string>
   });
 }
 
-/** Writes the data on the claim `from` to a new volume of the first member, with a revision that is higher by `bump`. */
+/** Writes the data from the `from` PVC to a new volume for the first member, and raises its revision by `bump`. */
 async function writeFirstVolume(cluster: KubeCluster, from: string, bump: bigint): Promise<void> {
   const { ports, spec } = cluster;
   const [name, into] = [restoreJobName(spec), claimName(spec, 0)];

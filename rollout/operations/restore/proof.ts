@@ -19,9 +19,9 @@ import type { RestoreTarget, Survivor } from "./target";
 import { siteOf } from "./target-of";
 import { revisionOn, UnusableData, withTrial } from "./trial";
 
-/** Proves that the members will work on the data of a restore, before one of them is touched. */
+/** Verifies that the members will work with the restored data, before any member is touched. */
 export class Proof {
-  /** With the etcd and the volumes of the config. */
+  /** Uses the etcd version and the storage settings of the new config. */
   private readonly cluster: Cluster;
   private readonly site: RestoreTarget;
   private readonly goal: string;
@@ -37,7 +37,7 @@ export class Proof {
     this.goal = state.goal ?? state.restore.token;
   }
 
-  /** Restores the data to a volume of its own, and makes it what the config says. `changes`: what that took. */
+  /** Restores the data to a dedicated volume, and adjusts it to the config. `changes` lists the adjustments. */
   async stage(): Promise<{ staged: Staged; changes: string[] }> {
     const { cluster, state } = this;
     const into = recoveryClaimNames(cluster.spec).find((name) => name !== state.restore.staged?.claim)!;
@@ -62,7 +62,7 @@ export class Proof {
     });
   }
 
-  /** The member of a recovery. */
+  /** The member that `rollout.recover` names. */
   private get named(): Survivor | undefined {
     return this.state.survivors.find(({ name }) => name === withoutToken(this.goal));
   }
@@ -79,7 +79,8 @@ export class Proof {
         `the restore of ${snapshot} is not complete: set etcd:backup as it was`,
       );
     const { volume, s3, remote, image, restore } = backup;
-    // So that the way back is one line, also after the snapshot of another cluster.
+    // A snapshot saved before a restore is read from this cluster's storage, so rolling back takes one line even if
+    // `from` is set.
     const isOwn = [state.restore, ...ledger.entries].some(({ saved }) => saved === snapshot);
     const own = volume ? { claim: backupClaimName(cluster.spec), image } : { s3, remote, image };
     return { snapshot, place: isOwn ? own : (restore?.from ?? own) };
@@ -98,20 +99,23 @@ export class Proof {
     const { named } = this;
     const { token, staged } = this.state.restore;
     if (!named) return;
-    // etcd leaves an empty database on a new volume before it finds that it cannot join.
+    // On a new volume, etcd creates an empty database before it finds that it cannot join.
     if (revision <= 1n && !named.publicStatus) throw new UnusableData(`the database of ${named.name} is empty`);
     if (staged && !isSnapshot(token) && BigInt(staged.revision) > revision)
       throw this.failure(`${withoutToken(token)} had newer data than ${named.name}`, `Write ${token} again`);
   }
 
-  /** Reads the volumes of these members, which do not answer. One that cannot be read may have the newest data. */
+  /**
+   * Reads the volumes of these unresponsive members. An unreadable volume is an error, because it may have the newest
+   * data.
+   */
   async compare(members: string[], { revision }: Staged): Promise<void> {
     const { cluster } = this;
     for (const other of this.state.survivors.filter(({ name }) => members.includes(name))) {
       const from = await cluster.retry(`the pod of ${other.name}`, () => this.site.sourceOf(cluster, other));
       const found = await revisionOn(this.site, cluster, from).catch((error) => {
         const { message } = failedStep(error);
-        // The advice below gives up data, and an outage says nothing about the volume.
+        // The advice below discards data, and a connection failure says nothing about the volume.
         if (isFailure(error.cause, "unreached")) throw error;
         const rule = `${other.name} may have newer data, but its ${cluster.platform.words.volume} cannot be read (${message})`;
         throw this.failure(rule, `Bring it back. ${this.site.givingUp(cluster, other)}. Then run the update again`);
@@ -122,7 +126,7 @@ export class Proof {
     }
   }
 
-  /** A trial takes time, in which members may come back and accept writes. */
+  /** Members may come back and accept writes while the test restore runs. */
   async assertStillNeeded({ revision }: Staged): Promise<void> {
     const { cluster } = this.observation;
     const survivors = await cluster.retry("the members", () => readSurvivors(this.site, cluster, this.state.restore));

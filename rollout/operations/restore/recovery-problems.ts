@@ -5,7 +5,10 @@ import { dataRequest, type Ledger, unused } from "../../requests";
 import { compareData } from "./survivors";
 import type { Survivor } from "./target";
 
-/** With a quorum, all data is there. While the members elect a leader, they have none for a moment. */
+/**
+ * A cluster with a quorum has all its data, and needs no recovery. Retries, because there is briefly no leader during an
+ * election.
+ */
 export async function quorumProblem(cluster: Cluster, silence?: string): Promise<RuleAndFix | undefined> {
   if (await lastingProblem(cluster.ports.clock, async () => ((await hasLeader(cluster)) ? undefined : true))) return;
   return {
@@ -17,7 +20,7 @@ export async function quorumProblem(cluster: Cluster, silence?: string): Promise
   };
 }
 
-/** Members with a leader may still refuse every client, such as during the alarm CORRUPT. */
+/** Members with a leader may still reject every client, for example while the CORRUPT alarm is raised. */
 export async function hasLeader(cluster: Cluster): Promise<boolean> {
   const pods = await cluster.allPods();
   const publicStatus = await Promise.all(pods.map((pod) => cluster.publicStatus(pod).catch(tolerate("no-answer"))));
@@ -26,7 +29,7 @@ export async function hasLeader(cluster: Cluster): Promise<boolean> {
   );
 }
 
-/** Why the cluster must not continue with the data of this member, as far as that shows without a trial. */
+/** Why the cluster must not be recovered from this member, as far as is known without a test restore. */
 export function sourceProblem(token: string, survivors: Survivor[], ledger: Ledger): RuleAndFix | undefined {
   const member = withoutToken(token);
   const own = survivors.find(({ name }) => name === member);
@@ -49,7 +52,7 @@ function anyOf(survivors: Survivor[]): string {
   return `Name a member whose volume is still there (${names.join(", ")}), or restore a snapshot`;
 }
 
-/** The advice to name another member, with a value that counts. */
+/** Advice to name another member, with a value that has not been used yet. */
 export function insteadOf(member: string, ledger: Ledger): string {
   return `Write ${unused(dataRequest(member), ledger.entries).value} instead`;
 }

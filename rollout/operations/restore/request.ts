@@ -5,7 +5,7 @@ import { restoreCase } from "./restore-case";
 import { isUnderWay, membersWithVolumes } from "./restore-state";
 
 const BOTH: Omit<RequestRule, "kind"> = {
-  // Bare hosts get their files when the request is due.
+  // It is never too early on hosts, because empty hosts get their files when the request is due.
   isTooEarly: ({ observation, review }) =>
     hasKubernetes(observation) && !observation.workload && !isPastReturn(review.ledger.restoring),
   caseOf: ({ observation, spec, review, request }) => restoreCase(observation, spec, review.ledger, request),
@@ -15,7 +15,7 @@ const BOTH: Omit<RequestRule, "kind"> = {
 export const RESTORE: RequestRule = {
   ...BOTH,
   kind: "restore",
-  /** `firstRestore` carries it out, or refuses it. */
+  /** `firstRestore` runs or refuses such a request. */
   isForCreation: async ({ request, review, observation }) =>
     !entryFor(review.ledger, request) || (await membersWithVolumes(observation.cluster)) === 0,
 };
@@ -28,7 +28,7 @@ export const RECOVER: RequestRule = {
   },
 };
 
-/** Whether the update gives all members other data. */
+/** Whether the update replaces the data of all members. */
 export function restores({ due, ledger: { restoring } }: Review, observation: Observation): boolean {
   return dueSource({ due }) !== undefined || (restoring !== undefined && isUnderWay(observation, restoring));
 }

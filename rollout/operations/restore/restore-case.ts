@@ -13,12 +13,12 @@ import { quorumProblem, sourceProblem } from "./recovery-problems";
 import { isOnlyStaged, isUnderWay, membersWithVolumes, type RestoreState } from "./restore-state";
 import { siteOf } from "./target-of";
 
-/** What speaks for and against a request to restore or to recover. */
+/** Evaluates a request to restore or recover. */
 export function restoreCase(observation: Observation, spec: EtcdSpec, ledger: Ledger, request: Request): Case {
   const { cluster, members, silence } = observation;
   const { restoring } = ledger;
   const isOpen = restoring !== undefined && isUnderWay(observation, restoring);
-  // Without data, there is nothing that a value could destroy a second time.
+  // A cluster without data has nothing to lose if a value is used again.
   const isEmpty = restoring?.members === 0 && restoring.phase !== "written" && request.kind === "restore";
   const isInUse = restoring?.phase === "written" && (members !== undefined || restoring.served);
   return {
@@ -33,7 +33,7 @@ export function restoreCase(observation: Observation, spec: EtcdSpec, ledger: Le
   };
 }
 
-/** `replaced`: number of members whose volumes an unfinished restore deletes first. */
+/** `replaced`: the number of members whose volumes an unfinished restore deletes first. */
 async function whyNoSnapshot(
   observation: Observation,
   spec: EtcdSpec,
@@ -61,7 +61,10 @@ async function whyNoSnapshot(
   };
 }
 
-/** Volumes of members that left earlier are not the restore's to delete, and would stop it at one member. */
+/**
+ * A restore must not delete the volumes of previously removed members, and those would keep it from growing past one
+ * member.
+ */
 async function volumesInTheWay(
   { cluster, workload }: KubeObservation,
   spec: EtcdSpec,
@@ -72,7 +75,7 @@ async function volumesInTheWay(
   return (await usedVolumes(cluster.withSpec(spec), Math.max(pods, replaced), pods))[0];
 }
 
-/** Why a cluster that serves nobody must not get this data. Nothing else could be updated, so these are refusals. */
+/** Why a cluster that is down must not get this data. These refuse the update, since nothing else could be updated anyway. */
 export function restoreProblems(state: RestoreState, { backup }: EtcdSpec, ledger: Ledger): CodedProblem[] {
   const { restore, goal, survivors } = state;
   if (goal === undefined || (goal === restore.token && restore.phase === "written")) return [];
@@ -82,7 +85,8 @@ export function restoreProblems(state: RestoreState, { backup }: EtcdSpec, ledge
     return found ? [{ code: "ETCD_RESTORE_FAILED", ...requestProblem(dataRequest(goal), found) }] : [];
   }
   const { phase, token, saved, staged, members } = restore;
-  // As long as all volumes are there, `discard` can be taken back. Releases without a trial do not record what they saved.
+  // `discard` can be withdrawn while all volumes still exist. Releases without test restores do not record what they
+  // saved.
   const mayDeleteUnreachable = isSnapshot(token) && (isPastReturn(restore) || !staged);
   const isSafe = phase === undefined ? state.answers : saved !== undefined || mayDeleteUnreachable;
   if (isSafe || members === 0 || backup?.restore?.discard) return [];

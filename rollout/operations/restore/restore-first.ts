@@ -15,8 +15,8 @@ import { memberClaims, membersWithVolumes } from "./restore-state";
 import { callOffStep } from "./restore-steps";
 
 /**
- * The restore with which a cluster without a workload begins: one that was interrupted, or that of the config if there is no
- * data. Throws `Refusal` if a new value would delete the volumes of an earlier cluster.
+ * The restore that a cluster without a workload starts from: an interrupted restore, or the one in the config if there is
+ * no data. Throws `Refusal` if a new value would delete the volumes of an earlier cluster.
  */
 export async function firstRestore(cluster: KubeCluster, ledger: Ledger): Promise<Restore | undefined> {
   const { spec } = cluster;
@@ -33,7 +33,7 @@ export async function firstRestore(cluster: KubeCluster, ledger: Ledger): Promis
   throw new Refusal([codedProblem("ETCD_OLD_VOLUMES_FOUND", "backup.restore.snapshot", request.value, rule, fix)]);
 }
 
-/** Records that restore, and calls off one that has ended with its workload. Returns whether there is one. */
+/** Records the first restore, or cancels a restore whose workload was deleted. Returns whether there is a first restore. */
 export async function recordFirstRestore(cluster: KubeCluster, ledger: Ledger, journal: Journal): Promise<boolean> {
   const restoring = await firstRestore(cluster, ledger);
   const ended = ledger.restoring;

@@ -15,14 +15,14 @@ export interface RestorePlan {
   notes: string[];
   /** The cluster afterwards. */
   after: Observation;
-  /** Whether all members get new volumes. Otherwise the restore is called off. */
+  /** Whether all members get new volumes. If not, the restore is cancelled. */
   replaces: boolean;
   /** Number of members afterwards. */
   members: number;
   goal: string | undefined;
 }
 
-/** Plans the restore that is due or unfinished. Throws `Refusal` if it would lose data that the config does not give up. */
+/** Plans a due or unfinished restore. Throws `Refusal` if it would lose data that the config does not allow it to discard. */
 export async function planRestore(
   observation: Observation,
   spec: EtcdSpec,
@@ -38,7 +38,7 @@ export async function planRestore(
   const next = asked === state.goal ? undefined : asked;
   const states =
     next !== undefined && isSnapshot(next) ? [state, await following(observation, spec, state, next)] : [state];
-  // The unfinished one leaves a cluster with a quorum, which no recovery is for.
+  // The unfinished restore leaves a cluster with a quorum, so a recovery request is declined.
   const declined = next !== undefined && !isSnapshot(next) ? [declineStep(dataRequest(next))] : [];
   const steps = [...states.flatMap((each) => restoreSteps(each, spec)), ...declined];
   const replaces = state.goal !== undefined;
@@ -80,7 +80,10 @@ function notesFor({ restore, goal, first, answers, serves }: RestoreState, spec:
   return [`${note}; ${answers ? "writes after the present data was saved are lost" : "the present data is lost"}`];
 }
 
-/** So many members run on the workload's template. A new cluster whose restore is called off has no workload. */
+/**
+ * The cluster with this many members on the workload's template. A new cluster whose restore is cancelled has no
+ * workload.
+ */
 function afterSteps(observation: Observation, spec: EtcdSpec, steps: PlanStep[], members: number): Observation {
   const { silence: _, workload, ...rest } = observation;
   const does = (kind: string) => steps.some((step) => step.kind === kind);

@@ -6,20 +6,20 @@ import { firstOf, readSurvivors } from "./survivors";
 import type { Survivor } from "./target";
 import { siteOf } from "./target-of";
 
-/** A restore at one moment. */
+/** The observed state of a restore. */
 export interface RestoreState {
   restore: Restore;
-  /** The snapshot or member whose data the cluster is to get. Absent: the restore is called off. */
+  /** The snapshot or member to take the data from. Undefined if the restore is cancelled. */
   goal: string | undefined;
   /** The ordinal of the member that gets that data. */
   first: number;
-  /** Whether the workload has pods, or asks for some. */
+  /** Whether the workload has pods, or more than zero replicas. */
   runs: boolean;
   /** Whether the members answer, so that their data can be saved. */
   answers: boolean;
   /** Whether the first member is ready. */
   serves: boolean;
-  /** The PersistentVolumeClaims of members and trials that exist. */
+  /** The existing PVCs of members and test restores. */
   claims: string[];
   /** Only for a recovery. */
   survivors: Survivor[];
@@ -56,7 +56,7 @@ async function firstFor(cluster: Cluster, state: Omit<RestoreState, "first">): P
   return token === undefined ? siteOf(cluster).firstFor(cluster, goal) : namedOrdinal(cluster.spec, { token });
 }
 
-/** Whether the data of the goal has passed its trial with the etcd of the spec. */
+/** Whether the goal's data has passed a test restore with the spec's etcd. */
 export function isProven({ restore, goal }: Pick<RestoreState, "restore" | "goal">, spec: EtcdSpec): boolean {
   return goal === restore.token && restore.staged?.image === programOf(spec);
 }
@@ -66,14 +66,14 @@ export function programOf({ image, version }: EtcdSpec): string {
   return image || version;
 }
 
-/** Members that run although they were to stop may have writes that are not saved: then all begins again. */
+/** Members that run although they should have stopped may have unsaved writes, so the restore then starts over. */
 export function isUnderWay(observation: Observation, { phase }: Restore): boolean {
   const { cluster, members } = observation;
   if (phase === undefined) return false;
   return phase === "written" || siteOf(cluster).isStopped(observation) || (phase === "emptied" && !members);
 }
 
-/** Somebody may have scaled the workload to 0: then only the volumes tell that there is data. */
+/** If somebody has scaled the workload to 0, only the volumes show that there is data. */
 async function fromTheStart(observation: Observation, { token, members }: Restore): Promise<Restore> {
   const { cluster } = observation;
   const known = Math.max(members, await siteOf(cluster).membersOf(observation));
@@ -86,10 +86,10 @@ export async function membersWithVolumes(cluster: Cluster): Promise<number> {
   return claimNames({ ...cluster.spec, replicas: MOST_MEMBERS }).findLastIndex((name) => claims.includes(name)) + 1;
 }
 
-/** The record, corrected by the volumes that are gone. */
+/** The ledger's record, corrected for volumes that no longer exist. */
 function withVolumes(spec: EtcdSpec, restore: Restore, claims: string[]): Restore {
   const { phase, staged } = restore;
-  // Releases without a trial delete the first volume before they record that.
+  // Releases without test restores delete the first volume before they record the deletion.
   const hadFirst = phase === "written" || (phase === "stopped" && !staged);
   return {
     ...restore,
@@ -99,8 +99,8 @@ function withVolumes(spec: EtcdSpec, restore: Restore, claims: string[]): Restor
 }
 
 /**
- * A config that asks for nothing any more gets the former data back: from the volumes as long as all are there, later from
- * the saved snapshot. Once clients use the restored data, the restore is completed.
+ * If the request is removed from the config, the cluster returns to its previous data: from the volumes while all of them
+ * exist, and from the saved snapshot after that. Once clients use the restored data, the restore is completed instead.
  */
 function goalOf(
   restore: Restore,
@@ -115,14 +115,14 @@ function goalOf(
   return asked ?? (backup && saved) ?? token;
 }
 
-/** Whether the volume of a trial has the only copy of the member's data that a recovery asks for. */
+/** Whether the test restore's volume holds the only copy of the data that a recovery asks for. */
 export function isOnlyStaged({ restore, goal = "", survivors }: Omit<RestoreState, "first">): boolean {
   const member = withoutToken(goal);
   if (isSnapshot(goal) || survivors.some(({ name }) => name === member)) return false;
   return restore.staged !== undefined && withoutToken(restore.token) === member;
 }
 
-/** Names of the PersistentVolumeClaims with the data of so many members and of trials, as far as they exist. */
+/** The names of the existing PVCs of test restores and of the first `members` members. */
 export function memberClaims(cluster: Cluster, members: number): Promise<string[]> {
   const names = [...claimNames({ ...cluster.spec, replicas: members }), ...recoveryClaimNames(cluster.spec)];
   return siteOf(cluster).claims(cluster, names);

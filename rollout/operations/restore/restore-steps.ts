@@ -8,8 +8,8 @@ import { firstOf } from "./survivors";
 type Kind = RestoreStep["kind"];
 
 /**
- * The steps that are left until the first member serves the data. The others are added afterwards, as after a change of
- * `replicas`. A preview prints this list, and an update does it.
+ * The remaining steps until the first member serves the data. A resize adds the other members afterwards. A preview
+ * prints this list, and an update runs it.
  */
 export function restoreSteps(state: RestoreState, spec: EtcdSpec): RestoreStep[] {
   const { restore, goal = restore.token } = state;
@@ -17,7 +17,7 @@ export function restoreSteps(state: RestoreState, spec: EtcdSpec): RestoreStep[]
   return kindsOf(state, spec).map((kind) => ({ ...shared, kind, members: membersOf(kind, state, spec) }));
 }
 
-/** The end of a restore whose workload was deleted before it gave up a volume. */
+/** Cancels a restore whose workload was deleted before the restore had deleted any volume. */
 export function callOffStep({ token }: Restore): PlanStep {
   return { ...sourceFields(token), kind: "call-off", members: [] };
 }
@@ -27,8 +27,8 @@ function sourceFields(source: string): Pick<RestoreStep, "during" | "source"> {
 }
 
 /**
- * No member stops before the data has passed its trial and the present data is saved. The volumes of the other members
- * stay until the first one serves.
+ * No member stops before the test restore has passed and the current data is saved. The other members' volumes are kept
+ * until the first member serves.
  */
 function kindsOf(state: RestoreState, spec: EtcdSpec): Kind[] {
   const { restore, goal, first, runs, answers, serves, claims } = state;

@@ -14,7 +14,7 @@ import { awaitStop, scaling, stopMember, tryStop } from "../../members";
 import { Failure, type LiveWorkload } from "../../ports";
 import { offeredDefaults, renderStage, templateHash } from "../../restarts";
 
-/** Releases without a ledger keep their annotations under this manager, so that an apply removes them. */
+/** Releases without a ledger wrote their annotations with this field manager, so applying with it removes them. */
 const RESTORE_MANAGER = "pulumi-etcd-restore";
 
 export async function requireWorkload(cluster: Cluster): Promise<LiveWorkload> {
@@ -23,7 +23,7 @@ export async function requireWorkload(cluster: Cluster): Promise<LiveWorkload> {
   return workload;
 }
 
-/** Without a number, only these annotations are removed. */
+/** If `wanted` is undefined, this only removes those annotations. */
 export function scale(cluster: KubeCluster, wanted?: number): Promise<unknown> {
   return cluster.wait("ETCD_RESTORE_INCOMPLETE", "the workload to be scaled", async () => {
     const workload = await requireWorkload(cluster);
@@ -39,14 +39,14 @@ export async function stopMembers(cluster: KubeCluster): Promise<void> {
   await cluster.wait("ETCD_DELETION_BLOCKED", "the members to stop", async () => {
     const names = (await cluster.allPods()).map(({ name }) => name);
     if (names.length === 0) return { done: undefined };
-    // Kubernetes waits for a node that does not answer, and cannot know that it never will.
+    // Kubernetes keeps waiting for an unresponsive node, because it cannot know that the node is gone for good.
     return `pod ${names.join(", ")} is still there. If its node is gone for good: \`kubectl -n ${cluster.spec.namespace} delete pod ${names.join(" ")} --force\``;
   });
 }
 
 /**
- * The trial has proven the data for the etcd and the quota of the config, so the first member starts with these. Its TLS stays
- * as it is: the certificates of the config may not exist yet.
+ * The test restore has verified the data with the config's etcd version and quota, so the first member starts with those.
+ * Its TLS settings stay unchanged, because the config's certificates may not exist yet.
  */
 function wantedWorkload(observation: Observation, wanted: EtcdSpec, replicas: number): KubeObject {
   const { workload, liveTls: tls } = observation;
@@ -77,7 +77,7 @@ export async function startFirst(observation: KubeObservation, spec: EtcdSpec): 
   const cluster = observation.cluster.ofSize(1);
   const wanted = wantedWorkload(observation, spec, 1);
   await cluster.retry("the first member to be prepared", async () => {
-    // A member whose replacement was interrupted would still count.
+    // Clear the record of an interrupted replacement, or its member would still be counted.
     await writeReplacement(cluster.ports, await requireWorkload(cluster), {});
     await closeBootstrap(cluster);
     await markVolumes(cluster);
@@ -89,7 +89,7 @@ export async function startFirst(observation: KubeObservation, spec: EtcdSpec): 
     if (pod.ready) return { done: await cluster.members([pod]) };
     const trouble = pod.trouble || "it is not ready yet";
     if (pod.annotations[TEMPLATE_HASH] === templateHash(wanted)) return trouble;
-    // Until then, the next pod could get the previous template again.
+    // Until the controller has seen the change, the next pod could get the previous template again.
     const { observedGeneration, generation } = await requireWorkload(cluster);
     if (observedGeneration < generation) return "the workload's controller has not seen its latest change yet";
     return (await tryStop(cluster, { reason: "restore", pod })) || trouble;
@@ -102,7 +102,7 @@ export async function startFirst(observation: KubeObservation, spec: EtcdSpec): 
   );
 }
 
-/** The workload of a new cluster that has never had a pod. Pulumi creates it anew. */
+/** Deletes the workload of a new cluster that has never had a pod. Pulumi creates it again. */
 export function deleteWorkload(cluster: KubeCluster): Promise<void> {
   return cluster.retry("the workload to be deleted", async () => {
     const deleted = await cluster.workload();

@@ -39,22 +39,22 @@ import type { RestoreTarget } from "./target";
 import { siteOf } from "./target-of";
 import { revisionOn } from "./trial";
 
-/** For how long members are awaited that had no quorum when they stopped. */
+/** How long to wait for members that had no quorum when they were stopped. */
 const START_MS = 60_000;
 
 /**
- * Replaces the data of the cluster by that of a snapshot, or of one member. The ledger gets each phase before the change
- * that it announces, so that the next update can continue or turn back.
+ * Replaces the cluster's data with a snapshot or with one member's data. Each phase is written to the ledger before its
+ * change is made, so that the next update can resume or roll back.
  */
 export class DataRestore {
-  /** With the etcd and the volumes of the config. */
+  /** Uses the etcd version and the storage settings of the new config. */
   private readonly cluster: Cluster;
   private readonly site: RestoreTarget;
   private readonly proof: Proof;
   private readonly goal: string;
-  /** As the ledger has it. */
+  /** Mirrors the record in the ledger. */
   private restore: Restore;
-  /** The data of the goal. Until the volume of the first member is given up for it, the record may name other data. */
+  /** The goal's staged data. The ledger may name different data until the first member's volume is deleted. */
   private staged: Staged | undefined;
 
   constructor(
@@ -77,7 +77,8 @@ export class DataRestore {
     const { state, spec, journal } = this;
     refuse(restoreProblems(state, spec, this.ledger));
     const { token, saved, phase } = this.restore;
-    // A release without a ledger has the phase in an annotation, which scaling removes. The deletions need it as their proof.
+    // Releases without a ledger keep the phase in an annotation, which scaling removes. Save it, because the deletions
+    // require it.
     if (phase !== undefined) await changeLedger(this.cluster, (ledger) => ledger);
     if (this.goal === saved && token !== saved)
       this.cluster.ports.report.warn?.(
@@ -90,7 +91,7 @@ export class DataRestore {
     }
   }
 
-  /** Returns what the user should know of the result. */
+  /** Returns details of the result for the user. */
   private async perform({ kind, members = [] }: RestoreStep): Promise<string | undefined> {
     const { observation, spec } = this;
     if (kind === "verify") return this.verify();
@@ -140,7 +141,7 @@ export class DataRestore {
     await this.site.stop(cluster);
   }
 
-  /** Members whose data was saved were healthy, and can be expected to answer. */
+  /** If the data was saved, the members were healthy, so they are expected to answer. */
   private async resume(): Promise<void> {
     const { cluster } = this.observation;
     const wereHealthy = this.restore.saved !== undefined;
@@ -158,12 +159,12 @@ export class DataRestore {
       });
   }
 
-  /** The ordinal of the member whose volume was given up last. */
+  /** The ordinal of the member whose volume was most recently discarded. */
   private get first(): number {
     return firstOf(this.spec, this.restore);
   }
 
-  /** The first member may have served, and stopped again, while no update was looking. */
+  /** The first member may have served clients and stopped again between two updates. */
   private async checkUnused(): Promise<void> {
     const { spec, restore, ledger } = this;
     const reader = this.cluster.withSpec({ ...spec, image: restore.staged?.image || spec.image });
@@ -181,7 +182,7 @@ export class DataRestore {
   private async empty(): Promise<void> {
     const { cluster, spec, site, restore } = this;
     const first = this.staged?.host;
-    // Other data was on its way to another host.
+    // An earlier attempt was restoring different data to another host.
     if (isPastReturn(restore) && restore.first !== first) {
       await this.enter("emptied");
       await site.deleteClaims(cluster, [claimName(spec, this.first)]);
@@ -193,7 +194,7 @@ export class DataRestore {
   private async write(): Promise<void> {
     const own = this.staged!.revision;
     const revision = highest(this.ledger.revision, own) + REVISION_BUMP;
-    // The controller may have made a volume after the steps were planned.
+    // The controller may have created a volume after the steps were planned.
     await this.empty();
     await this.site.write(this.cluster, this.staged!, revision - BigInt(own));
     await this.enter("written", { revision: String(revision) });
@@ -229,7 +230,10 @@ export class DataRestore {
     return `the data from before the restore is kept until you delete its snapshot. To return to it, set ${requestText(dataRequest(saved))}`;
   }
 
-  /** A restore that fails while the members run is over: otherwise a scheduled update would replace their data one day. */
+  /**
+   * A restore that fails before the members stop is cancelled. Otherwise a scheduled update could replace their data much
+   * later.
+   */
   private async fail(step: RestoreStep, { message }: Error): Promise<never> {
     const { cluster, restore } = this;
     if (restore.phase !== undefined || step.kind === "call-off")
@@ -245,7 +249,7 @@ export class DataRestore {
     throw new FatalError("ETCD_RESTORE_FAILED", request ? skipWarning(request, this.ledger, reason) : reason);
   }
 
-  /** The request that is declined. A cluster that serves nobody may try the same value again. */
+  /** The request to decline. A cluster that is down may retry the same value. */
   private async failedRequest(): Promise<Request | undefined> {
     const { observation, spec, goal, restore } = this;
     if (isSnapshot(goal)) return restore.members > 0 ? requestOf(spec, "restore") : undefined;

@@ -22,12 +22,12 @@ export async function readSurvivors(site: RestoreTarget, cluster: Cluster, resto
   return survivors;
 }
 
-/** The ordinal of the member whose volume a restore has given up. */
+/** The ordinal of the member whose volume the restore has discarded. */
 export function firstOf(spec: EtcdSpec, { first }: Restore): number {
   return first === undefined ? 0 : (namedOrdinal(spec, { token: first }) ?? 0);
 }
 
-/** Every member reports the alarm, whichever has raised it. */
+/** Every member reports the alarm, so check which member it names. */
 async function isBlamed(cluster: Cluster, pod: LivePod, { id }: PublicStatus): Promise<boolean> {
   const { alarms = [] } = (await cluster.status(pod).catch(tolerate("no-answer"))) ?? {};
   return blamedIn(alarms).includes(id);

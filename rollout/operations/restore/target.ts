@@ -8,16 +8,16 @@ import type { Restore, Staged } from "../../requests";
 export interface Survivor {
   name: string;
   claim: string;
-  /** Absent: its process does not answer, and only a trial can tell what it has. */
+  /** Absent if its process does not answer. Then only a test restore can show what data it has. */
   publicStatus?: PublicStatus | undefined;
-  /** Whether the alarm CORRUPT names this member. */
+  /** Whether the CORRUPT alarm names this member. */
   isCorrupt: boolean;
 }
 
-/** An etcd that runs on a copy of the data, and takes the update for root. */
+/** A test restore: an etcd that runs on a copy of the data, and authenticates the update as root. */
 export interface Trial {
   address: MemberAddress;
-  /** As the data was found. */
+  /** The revision before any adjustments. */
   revision: bigint;
   /** Absent on Kubernetes. */
   host?: string;
@@ -25,44 +25,44 @@ export interface Trial {
 
 export interface TrialTask {
   from: TrialSource;
-  /** The empty claim that keeps the result. */
+  /** The empty PVC that stores the result. */
   into?: string;
 }
 
 /**
- * Where a restore takes place: on volumes and in Jobs, or in the folders of hosts. Both know the data of members and trials by
- * the names of PersistentVolumeClaims.
+ * The platform of a restore: volumes and Jobs on Kubernetes, or directories on hosts. Both identify the data of members
+ * and test restores by PVC names.
  */
 export interface RestoreTarget<P extends Ports = Ports> {
-  /** Those of these claims that exist. */
+  /** Filters `names` to the PVCs that exist. */
   claims(cluster: Cluster<P>, names: string[]): Promise<string[]>;
-  /** Whether a member's claim may still have its data. */
+  /** Whether a member's PVC may still have its data. */
   hasVolume(cluster: Cluster<P>, claim: string): Promise<boolean>;
-  /** Number of members, as far as it shows without their volumes. */
+  /** The number of members, as far as it is known without checking their volumes. */
   membersOf(observation: Observation<P>): Promise<number>;
   /** Whether the members were told to stop, and nobody has undone that. */
   isStopped(observation: Observation<P>): boolean;
-  /** The ordinal of the member that is to serve the data of a snapshot or member first. */
+  /** The ordinal of the member that will serve the restored data first. */
   firstFor(cluster: Cluster<P>, goal: string): Promise<number>;
-  /** What is missing to read the data of the goal, and to write it. `isAsked`: the config names it. */
+  /** Missing prerequisites for reading and writing the goal's data. `isAsked`: whether the config names the goal. */
   problems(cluster: Cluster<P>, goal: string, isAsked: boolean): Promise<CodedProblem[]>;
-  /** The problem that some of these claims, all of which a restore deletes, are somebody else's. */
+  /** Reports a problem if any of these PVCs, which a restore deletes, belongs to somebody else. */
   foreignData?(cluster: Cluster<P>, names: string[]): Promise<RuleAndFix | undefined>;
   sourceOf(cluster: Cluster<P>, survivor: Survivor): Promise<TrialSource>;
-  /** How to tell a recovery that a member's data does not count. */
+  /** Advice on how to exclude a member's data from a recovery. */
   givingUp(cluster: Cluster<P>, survivor: Survivor): string;
   startTrial(cluster: Cluster<P>, task: TrialTask): Promise<Trial>;
   endTrial(cluster: Cluster<P>): Promise<void>;
-  /** Makes an empty one for a trial. */
+  /** Creates an empty PVC for a test restore. */
   createClaim?(cluster: Cluster<P>, name: string): Promise<unknown>;
   deleteClaims(cluster: Cluster<P>, names: string[]): Promise<void>;
   stop(cluster: Cluster<P>): Promise<void>;
-  /** Writes the data to the volume of the first member, with a revision that is higher by `bump`. */
+  /** Writes the data to the first member's volume, and raises its revision by `bump`. */
   write(cluster: Cluster<P>, staged: Staged, bump: bigint): Promise<void>;
-  /** Starts the first member, and waits until it serves. Its data names no other member. */
+  /** Starts the first member and waits until it serves. Its data lists no other member. */
   start(observation: Observation<P>, spec: EtcdSpec, first: number): Promise<void>;
-  /** Lets so many members run, beginning with the first, and does not wait for them. */
+  /** Starts this many members, beginning with the first, and does not wait for them. */
   run(cluster: Cluster<P>, members: number, first: number): Promise<unknown>;
-  /** What is left to undo when a restore is called off. */
+  /** Any remaining cleanup when a restore is cancelled. */
   callOff?(cluster: Cluster<P>, restore: Restore): Promise<unknown>;
 }

@@ -6,7 +6,7 @@ import { TemporaryCa } from "../../x509";
 import type { Exit } from "../snapshot";
 import type { RestoreTarget, Trial, TrialTask } from "./target";
 
-/** etcd itself has rejected the data. Any other failure of a trial says nothing about it. */
+/** etcd itself has rejected the data. Other failures of a test restore say nothing about the data. */
 export class UnusableData extends FatalError {
   constructor(message: string) {
     super("ETCD_RESTORE_FAILED", message);
@@ -15,7 +15,7 @@ export class UnusableData extends FatalError {
 
 export const NOT_STARTED = "its etcd has not started. If the database is large, raise etcd:rollout.stepTimeout";
 
-/** Restores data beside the members, starts the etcd of the cluster's spec on it, and lets `visit` use that. */
+/** Restores the data alongside the members, starts the spec's etcd on it, and passes that instance to `visit`. */
 export async function withTrial<T>(
   site: RestoreTarget,
   cluster: Cluster,
@@ -30,7 +30,7 @@ export async function withTrial<T>(
   }
 }
 
-/** The only certificate that the etcd of one trial admits, and its CA; PEM. */
+/** The only client certificate that a test restore's etcd accepts, and its CA, in PEM. */
 interface TrialClient {
   ca: string;
   root: { certificate: string; key: string };
@@ -44,7 +44,7 @@ export async function trialClient({ ports, spec }: Cluster): Promise<TrialClient
 
 export async function meetTrial({ ports, spec }: Cluster, name: string, { root }: TrialClient): Promise<Trial> {
   const pod = { namespace: spec.namespace, pod: name, host: TRIAL_HOST };
-  // The API server, or the host's key, vouches for the other end.
+  // The served certificate can be trusted, because the API server or the SSH host key authenticates the other end.
   const caBundle = await ports.etcd.servedCertificate(pod, CLIENT_PORT, undefined, CALL_DEADLINE_MS);
   const address: MemberAddress = { ...pod, scheme: "https", credentials: { caBundle, ...root } };
   const { revision } = await ports.etcd.storage(address, CALL_DEADLINE_MS);

@@ -4,28 +4,28 @@ import { cachedForMs, isSplit, LeaderWatch, mayHideQuorum, mayVote } from "../..
 import type { LivePod } from "../../ports";
 import { changeLedger } from "../../requests";
 
-/** Members whose etcd runs with settings that may keep it from reaching the others. */
+/** Members whose etcd runs with settings that may prevent it from reaching the other members. */
 export interface CutOff {
-  /** Those without a leader, in the order of their restarts. */
+  /** The members without a leader, in restart order. */
   leaderless: LivePod[];
-  /** Those that an interrupted repair has left, and that have a leader again. They may still be unable to dial it. */
+  /** Members left over from an interrupted repair that have a leader again. They may still be unable to dial it. */
   rejoined: LivePod[];
   /** Whether the other members have a leader. */
   hasLeader: boolean;
-  /** What it has seen so far counts for the proof of each stop. */
+  /** Its observations so far count towards the proof that each stop requires. */
   watch: LeaderWatch;
 }
 
-/** Watching takes seconds, and an update asks several times. */
+/** Cached, because watching takes seconds and an update needs the result several times. */
 const watched = new WeakMap<Observation, Promise<Omit<CutOff, "rejoined">>>();
 
-/** `outdated`: the names of the members that have other settings than those of the config, and may restart. */
+/** `outdated`: the names of the members whose settings differ from the config, and that may restart. */
 export async function findCutOff(update: Update, outdated: string[]): Promise<CutOff | undefined> {
   const { observation, answers } = await update.look();
   const running = observation.pods.filter((pod) => mayVote(pod) && outdated.includes(pod.name)).reverse();
   if (answers || running.length === 0) return undefined;
   const left = running.filter((pod) => update.review.ledger.cutOff?.includes(entryOf(pod)));
-  // A rolling restart begins with the only member that is not ready.
+  // A rolling restart can handle a single unready member, which it restarts first.
   const unready = observation.cluster.spec.replicas - observation.pods.filter(({ ready }) => ready).length;
   if (left.length === 0 && unready < 2) return undefined;
   if (!watched.has(observation)) watched.set(observation, watchMembers(observation));
@@ -35,7 +35,7 @@ export async function findCutOff(update: Update, outdated: string[]): Promise<Cu
   return leaderless.length + rejoined.length > 0 ? { ...found, leaderless, rejoined } : undefined;
 }
 
-/** Waits until the members have had the time to find each other by themselves, and ends as soon as they have. */
+/** Gives the members time to find each other by themselves, and returns as soon as they have. */
 async function watchMembers({ cluster, pods }: Observation): Promise<Omit<CutOff, "rejoined">> {
   const { clock } = cluster.ports;
   const watch = new LeaderWatch(cluster);
@@ -44,7 +44,7 @@ async function watchMembers({ cluster, pods }: Observation): Promise<Omit<CutOff
   const found = { leaderless: [] as LivePod[], hasLeader: false, watch };
   const look = async (): Promise<{ done: undefined } | string> => {
     const [report] = await Promise.all([watch.look(), cluster.platform.keepAlive()]);
-    // If members that are down explain it, the others only wait for them.
+    // If members that are down explain the lack of a leader, the others are not cut off, only waiting for them.
     const isProven = isSplit(report) && !mayHideQuorum(report);
     Object.assign(found, { leaderless: isProven ? report.cutOff : [], hasLeader: report.hasLeader });
     if (!isProven) return { done: undefined };
@@ -56,7 +56,10 @@ async function watchMembers({ cluster, pods }: Observation): Promise<Omit<CutOff
   return found;
 }
 
-/** Once the first member has restarted, the others may have a leader again, and nothing shows that they need the repair. */
+/**
+ * Records the members to repair. After the first restart, the rest may have a leader again, and no longer show that they
+ * need it.
+ */
 export async function recordCutOff(cluster: Cluster, pods: LivePod[]): Promise<void> {
   await changeLedger(cluster, (ledger) => ({ ...ledger, cutOff: pods.length > 0 ? pods.map(entryOf) : undefined }));
 }

@@ -25,12 +25,12 @@ import {
 import { revisionOf, type Trust } from "../../x509";
 import { type CutOff, findCutOff } from "./cut-off";
 
-/** Members that fail, or cannot reach each other, with another template than that of the config. */
+/** The repair of members that fail, or cannot reach each other, on a template that differs from the config. */
 export interface Revival {
   rolling: RollingRestart;
   rendering: Rendering;
   hash: string;
-  /** Whether the workload has another template yet. */
+  /** Whether the workload does not have this template yet. */
   isNew: boolean;
   failing: LivePod[];
   cutOff: CutOff | undefined;
@@ -54,8 +54,8 @@ export async function findRevival(update: Update): Promise<Revival | undefined> 
 }
 
 /**
- * The keys of `tls` that decide whether members accept each other, and need no other certificate. Admitting only members may
- * need one, so that is never added. Undefined if they are unchanged.
+ * Applies the `tls` keys that decide whether members accept each other and that need no new certificate. `tls.peer` may
+ * need one, so it is only ever removed here. Returns undefined if these keys are unchanged.
  */
 function withPeerFlags(rendering: Rendering, { tls: wanted }: EtcdSpec): Rendering | undefined {
   if (!rendering.tls || !wanted) return undefined;
@@ -100,12 +100,12 @@ async function revivalWith(
 }
 
 /**
- * The config, with the TLS of the present template. That works beside every member, even in the middle of a TLS change, and
- * needs no registration, for which there may be no quorum.
+ * The config with the TLS settings of the current template. That is compatible with every member, even during a TLS
+ * change, and needs no peer URL update, for which there may be no quorum.
  */
 export function renderingFor({ request }: Update, observation: Observation, bundle?: Trust): Rendering {
   const { cluster, workload, liveTls } = observation;
-  // The template of YAML without a lock file has no revision.
+  // A template from YAML that was rendered without a lock file has no trust revision.
   const ofBundle = workload?.declared && bundle ? revisionOf(bundle) : undefined;
   const trustRevision = workload?.templateAnnotations[TRUST_REVISION] ?? ofBundle;
   return {
@@ -139,7 +139,10 @@ async function absentMembers({ cluster, workload, pods }: Observation, candidate
   return (await lastingProblem(cluster.ports.clock, async () => lacking(await cluster.pods()))) ?? [];
 }
 
-/** A rolling restart begins with the only member that is down. It also registers its URL, and takes away TLS that may be the cause. */
+/**
+ * A rolling restart starts with a single member that is down. It also updates the peer URL, and removes TLS that may be
+ * the cause.
+ */
 function canWaitForTurn(observation: Observation, { failing: [pod], rolling }: Revival): boolean {
   const { spec } = observation.cluster;
   if (!pod || observation.pods.filter(({ ready }) => ready).length < spec.replicas - 1) return false;
@@ -147,7 +150,7 @@ function canWaitForTurn(observation: Observation, { failing: [pod], rolling }: R
   return changesScheme || (!spec.tls && hasTlsMembers(observation));
 }
 
-/** A repair takes none of the steps that another release of etcd needs. */
+/** A repair skips the extra steps of an etcd version change, so the config's version must not need any. */
 export async function mayRunVersion(
   { request: { spec }, previous }: Update,
   observation: Observation,
@@ -155,7 +158,7 @@ export async function mayRunVersion(
   const { cluster, workload, pods } = observation;
   const live = await readVersions(cluster, pods);
   const tagged = versionInTag(imageOf(workload));
-  // The template gets a release only when the cluster is prepared for it.
+  // A version is put in the template only after the cluster has been prepared for it.
   const isPrepared = hasImage(observation, spec.image) || (!!tagged && minorOf(tagged) === minorOf(spec.version));
   if (live.members.length > 0)
     return (
@@ -165,14 +168,14 @@ export async function mayRunVersion(
   return silenceProblem(spec, live, previous?.version).length === 0;
 }
 
-/** The members that a revival restarts, in their order. Those that vote come last. */
+/** The members that a revival restarts, in order. Members that are still voting come last. */
 export function plannedRestarts({ failing, cutOff }: Revival): LivePod[] {
   const { leaderless = [], rejoined = [] } = cutOff ?? {};
   const stuck = restartOrder(failing);
   return [...new Set([...stuck.filter(isDown), ...leaderless, ...stuck, ...rejoined])];
 }
 
-/** Those that restart at once, and then those whose etcd serves beside a failing sidecar. */
+/** Members whose etcd is down come first, then members whose etcd serves but whose sidecar fails. */
 export function restartOrder(pods: LivePod[]): LivePod[] {
   return pods.filter(isStuck).sort((a, b) => Number(!b.running) - Number(!a.running) || b.ordinal - a.ordinal);
 }

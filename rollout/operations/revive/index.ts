@@ -9,7 +9,10 @@ import { Reviver } from "./reviver";
 
 export { reviveLearner } from "./learner";
 
-/** Gives the settings of the config to members that fail or are cut off with others. They serve nothing, so the health check does not apply. */
+/**
+ * Applies the config to members that fail or are cut off on different settings. They serve no requests, so the health
+ * check does not apply.
+ */
 export const revive: Operation<Revival> = {
   readOnly: "skip",
   due: findRevival,
@@ -32,7 +35,7 @@ export const revive: Operation<Revival> = {
       const name = memberName(spec, ordinal);
       return { name, uid: "", ordinal, revision: "", annotations: {}, ready: false, terminating: false };
     });
-    // The others wait only for a quorum.
+    // The other members are only waiting for a quorum.
     const others = observation.pods.map((pod) => ({
       ...pod,
       ...(pod.running && !spared.includes(pod.name) && { ready: true }),
@@ -48,7 +51,7 @@ export const revive: Operation<Revival> = {
     ];
     return {
       steps: [...(isNew ? [rollingStep(rolling, { kind: "template" })] : []), ...restarted.map(restart)],
-      // Without a quorum, a warning has the causes.
+      // Without a quorum, a warning already lists the causes.
       notes: [["this is a repair, in which every member keeps its data", ...(pauses ? [] : causes)].join(". ")],
       place: "first",
       after: { observation: { ...observation, ...after }, answers: true, isRevived: true },

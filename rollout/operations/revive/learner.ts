@@ -17,8 +17,8 @@ interface LearnerRepair {
 }
 
 /**
- * Gives the settings of the config to the new member of a replacement that fails with others. No rolling restart would reach
- * it, because the replacement comes first. It has no vote, and is not ready before the replacement has promoted it.
+ * Applies the config to the new member of a replacement, if it fails on different settings. A rolling restart cannot fix
+ * it, because the replacement runs first. The member has no vote, and is not ready until the replacement promotes it.
  */
 export const reviveLearner: Operation<LearnerRepair> = {
   isPlannedOnce: true,

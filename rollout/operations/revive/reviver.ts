@@ -29,13 +29,13 @@ import { plannedRestarts, type Revival, restartOrder } from "./find";
 
 const AWAITED = "the members to be back";
 
-/** Carries out a revival. Members that crash in turns are restarted as soon as each is seen down. */
+/** Runs a revival. Members that crash at different times are restarted as soon as each is seen down. */
 export class Reviver {
   private readonly cluster: Cluster;
   private readonly manifest: KubeObject;
   private readonly rollback: Rollback;
   private readonly failures: FailureWatch;
-  /** The pods that restart although their etcd runs. */
+  /** The pods to restart even though their etcd is running. */
   private readonly cutOff: LivePod[];
   /** When each member was restarted. */
   private readonly restarted = new Map<string, number>();
@@ -70,7 +70,7 @@ export class Reviver {
     if (isNew) journal.note(rollingStep(rolling, { kind: "template" }), "UpdateEtcdPetSet");
     try {
       await this.restartAll(workload);
-      // A member that stays unready beside a quorum is a matter for the steps that follow.
+      // Later steps deal with a member that stays unready while the others have a quorum.
       const patience = { ...watchingMemberProgress(cluster), deadlineMs: CACHED_MS };
       await cluster.wait("ETCD_MEMBER_NOT_READY", AWAITED, () => this.advance(workload, true), patience).catch(overdue);
     } catch (error) {
@@ -86,7 +86,7 @@ export class Reviver {
     }
   }
 
-  /** Each restart is a step, and starts the deadline again. */
+  /** Each restart counts as a step, and resets the deadline. */
   private async restartAll(workload: LiveWorkload): Promise<void> {
     const { cluster, restarted } = this;
     const { size } = restarted;
@@ -99,7 +99,7 @@ export class Reviver {
     if (done === "some") await this.restartAll(workload);
   }
 
-  /** `whole`: whether members that have not failed are awaited, too. */
+  /** `whole`: whether to also wait for members that have not failed. */
   private async advance(workload: LiveWorkload, whole = false): Promise<{ done: undefined } | string> {
     const { cluster } = this;
     const { spared, absent } = this.revival;
@@ -126,7 +126,7 @@ export class Reviver {
     return reasons.join("; ") || { done: undefined };
   }
 
-  /** Members that serve nothing restart together, and then those that vote one at a time. Returns what there is to wait for. */
+  /** Restarts the members that serve nothing together, then the voting members one at a time. Returns what to wait for. */
   private async restartOutdated(pods: LivePod[], workload: LiveWorkload): Promise<string | undefined> {
     const outdated = pods.filter(({ revision }) => revision !== workload.updateRevision);
     const updated = pods.filter((pod) => !outdated.includes(pod));
@@ -138,18 +138,18 @@ export class Reviver {
       const problem = await this.restart([pod], workload, "revival");
       if (problem) return problem;
     }
-    // At the same moment, so that none finds a leader with the help of one that is back already.
+    // Restart them all at once, so that none finds a leader through a member that is already back.
     const problem = await this.restart(leaderless, workload, "cut-off");
     const voting = [...stuck, ...left].find((pod) => pod.running && !leaderless.includes(pod));
     if (problem || !voting) return problem;
-    // The config may not end the failure of a sidecar, so the members that have restarted must show that first.
+    // The config may not fix the failing sidecar, so wait until the restarted members are ready.
     const awaited = updated.find(({ ready }) => !ready);
     if (awaited) return `${awaited.name}: ${withAdvice(this.cluster, awaited)}`;
     const reason = left.includes(voting) && updated.length > 0 ? "rejoined" : "revival";
     return (await this.restart([voting], workload, reason)) ?? `${voting.name} restarts`;
   }
 
-  /** Returns what there is to wait for; undefined if the members were told to stop. */
+  /** Returns what to wait for, or undefined if the members were told to stop. */
   private async restart(
     pods: LivePod[],
     workload: LiveWorkload,
@@ -159,7 +159,7 @@ export class Reviver {
     const { clock, report } = cluster.ports;
     const watch = this.revival.cutOff?.watch;
     const stops = pods.map((pod) => tryStop(cluster, { reason, pod, workload, journal, watch }));
-    // No stop may outlast the failure of another.
+    // Wait for every stop, so that none is still running when another one's failure is thrown.
     const problems = await Promise.all(stops.map((stop) => stop.catch(failedStep)));
     for (const [index, { name }] of pods.entries()) {
       if (problems[index] || this.restarted.has(name)) continue;

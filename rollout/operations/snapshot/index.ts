@@ -13,7 +13,7 @@ const snapshot: Action = {
   readOnly: "assume",
   plan: async ({ cluster }) => ({ steps: (await hasSnapshot(cluster, cluster.spec)) ? [] : [STEP] }),
 
-  /** The CronJob's snapshots do not count: the newest data is not in them. */
+  /** The CronJob's snapshots do not count, because they lack the newest data. */
   assume: async () => ({ steps: [STEP] }),
 
   async run(running) {

@@ -2,7 +2,7 @@ import type { KubeObject } from "../../../manifests";
 import type { KubeCluster } from "../../cluster";
 import { endsBesideSidecars } from "./job-pods";
 
-/** Annotation of a Job that a sidecar kept from completing: when its own containers succeeded, RFC 3339. */
+/** Annotates a Job that a sidecar kept from completing with the time when its own containers succeeded (RFC 3339). */
 const FINISHED_AT = "pulumi-etcd/finished-at";
 
 interface JobStatus {
@@ -16,7 +16,7 @@ export type Outcome =
   | { is: "done"; at: string | undefined; lingers?: true }
   | { is: "failed"; reason: string };
 
-/** Judges a Job by its own containers. A sidecar that a mesh has added may run for ever, or fail. */
+/** Evaluates a Job by its own containers only. A sidecar injected by a mesh may run forever, or fail. */
 export async function outcomeOf(cluster: KubeCluster, job: KubeObject): Promise<Outcome> {
   const noted = job.metadata.annotations?.[FINISHED_AT];
   if (noted || conditionOf(job, "Complete")) return { is: "done", at: noted ?? statusOf(job).completionTime };
@@ -29,8 +29,8 @@ export async function outcomeOf(cluster: KubeCluster, job: KubeObject): Promise<
 }
 
 /**
- * Ends the pod of a Job whose work is done, because a running pod keeps its volumes from other nodes. The Job stays, suspended,
- * as the proof for an update that is interrupted.
+ * Ends the pod of a Job whose work is done, because a running pod keeps its volumes from being attached to other nodes.
+ * The Job is kept, suspended, so that an interrupted update can see that it succeeded.
  */
 export async function endSidecars({ ports }: KubeCluster, job: KubeObject, at: string | undefined): Promise<void> {
   const { name, namespace } = job.metadata;
@@ -41,7 +41,7 @@ export async function endSidecars({ ports }: KubeCluster, job: KubeObject, at: s
   );
 }
 
-/** Why Kubernetes has given a Job up; undefined if it has not. */
+/** Why Kubernetes has marked a Job as failed; undefined if it has not. */
 export function failureOf(job: KubeObject): string | undefined {
   const failed = conditionOf(job, "Failed");
   return failed && (failed.message ?? "its Job has failed");

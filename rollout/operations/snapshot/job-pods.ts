@@ -28,7 +28,7 @@ export function podsOfJob({ ports, spec }: KubeCluster, job: string): Promise<Li
   return ports.kube.list("v1", "Pod", spec.namespace, `job-name=${job}`);
 }
 
-/** The pods of a Job, without the status of the containers that admission has added. */
+/** The pods of a Job, without the statuses of containers that admission has injected. */
 export async function ownPods(cluster: KubeCluster, job: KubeObject): Promise<Listed[]> {
   const own = (all: ContainerStatus[] = []): ContainerStatus[] => all.filter((each) => isOwn(job, each));
   return (await attemptsOf(cluster, job)).map((pod) => {
@@ -37,7 +37,7 @@ export async function ownPods(cluster: KubeCluster, job: KubeObject): Promise<Li
   });
 }
 
-/** How a Job's own containers have ended in a pod that has others, too. */
+/** How a Job's own containers have ended in a pod that also has sidecars. */
 export interface End {
   hasSucceeded: boolean;
   at: string | undefined;
@@ -54,7 +54,7 @@ export async function endsBesideSidecars(cluster: KubeCluster, job: KubeObject):
   });
 }
 
-/** The pods of a deleted Job with the same name may still be there. */
+/** Filters by owner, because the pods of a deleted Job with the same name may still exist. */
 async function attemptsOf(cluster: KubeCluster, { metadata: { name, uid } }: KubeObject): Promise<Listed[]> {
   const pods = await podsOfJob(cluster, name);
   return pods.filter(
@@ -90,7 +90,7 @@ export function lastExit(pods: Listed[]): Exit | undefined {
     .at(-1);
 }
 
-/** What Kubernetes says about a Job that does not get on; undefined if nothing, or if its Events may not be read. */
+/** Why a Job is stuck, according to Kubernetes; undefined if no reason is given, or the user may not read Events. */
 export async function holdUp(cluster: KubeCluster, job: KubeObject): Promise<ApiRejection | undefined> {
   const { ports, spec } = cluster;
   const pods = await podsOfJob(cluster, job.metadata.name);

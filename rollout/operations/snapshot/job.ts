@@ -6,27 +6,27 @@ import { endSidecars, type Outcome, outcomeOf } from "./job-outcome";
 import { hasReadyContainer, holdUp, lastExit, ownPods, podsOfJob, runningContainer } from "./job-pods";
 
 interface JobResult {
-  /** What it is, and for which update. */
+  /** Identifies the task and the update that it belongs to. */
   id: string;
-  /** For how long it counts, in milliseconds. Default: as long as the Job exists. */
+  /** How long the result stays valid. Default: as long as the Job exists. */
   freshMs?: number;
 }
 
-/** A Job that reads or writes a snapshot. It replaces one of the same name whose result does not count. */
+/** A Job that reads or writes a snapshot. It replaces a Job of the same name whose result is not valid. */
 export interface SnapshotJob extends JobResult {
   name: string;
   /** Such as `the snapshot before the update`. */
   what: string;
-  /** What follows if it fails, such as `no member is restarted`, and what to do then. */
+  /** The consequence of a failure, such as `no member is restarted`. */
   consequence: string;
-  /** Absent if the Job is deleted after a failure, so that nobody can look at it. */
+  /** What to do after a failure. Absent if the failed Job is deleted, so that nobody can inspect it. */
   advice?: string;
   /** Whether its work is done as soon as its container is ready. */
   untilReady?: boolean;
   start: () => Promise<void>;
 }
 
-/** A Job has run out of time, and Kubernetes says why. */
+/** A Job has timed out, and Kubernetes gives a reason. */
 export class HeldUp extends DeadlineError {
   constructor(
     { failureCode, message, cause }: DeadlineError,
@@ -36,19 +36,19 @@ export class HeldUp extends DeadlineError {
   }
 }
 
-/** Whether a Job has done its work, also in an earlier update that was interrupted. */
+/** Whether a Job has done its work, possibly in an earlier update that was interrupted. */
 export async function isDone(cluster: KubeCluster, job: JobResult & Pick<SnapshotJob, "name">): Promise<boolean> {
   const live = await readJob(cluster, job.name);
   const result = live && (await resultOf(cluster, live, job));
   return result?.is === "done" && !result.lingers;
 }
 
-/** Starts a Job, unless an interrupted update has started it, and waits for its end. Throws if it fails. */
+/** Starts a Job, unless an interrupted update already has, and waits for it to finish. Throws if it fails. */
 export async function runJob(cluster: KubeCluster, job: SnapshotJob): Promise<void> {
   await cluster.retry(job.what, async () => {
     const left = await readJob(cluster, job.name);
     const result = left && (await resultOf(cluster, left, job));
-    // Of another update, or of an attempt that failed.
+    // Delete a Job left by another update or by a failed attempt.
     if (left && (!result || result.is === "failed")) await deleteJob(cluster, job.name);
   });
   await awaitJob(cluster, job.name, job.what, async () => {
@@ -68,8 +68,8 @@ export async function runJob(cluster: KubeCluster, job: SnapshotJob): Promise<vo
 }
 
 /**
- * Waits for something that a Job does. If the time runs out, the error quotes what Kubernetes says. `size`: of the data that
- * it works on, if that is not the members'.
+ * Waits for a result of a Job. On a timeout, the error quotes the reason that Kubernetes gives. `size`: the size of the
+ * data that the Job processes, if that is not the members' data.
  */
 export async function awaitJob<T>(
   cluster: KubeCluster,
@@ -94,7 +94,7 @@ export async function awaitJob<T>(
   }
 }
 
-/** Deletes a Job, and waits for the end of its pods: as long as these exist, they keep their volumes. */
+/** Deletes a Job and waits until its pods are gone, because they hold on to their volumes. */
 export function removeJob(cluster: KubeCluster, name: string): Promise<void> {
   return cluster.wait("ETCD_DELETION_BLOCKED", `Job ${name} to be deleted`, async () => {
     if (await readJob(cluster, name)) await deleteJob(cluster, name);
@@ -112,7 +112,7 @@ async function deleteJob({ ports, spec }: KubeCluster, name: string): Promise<vo
   await ports.kube.delete("batch/v1", "Job", spec.namespace, name);
 }
 
-/** What has come of a Job; undefined if it is of another update, or its result is too old. */
+/** The outcome of a Job; undefined if it belongs to another update, or its result is too old. */
 async function resultOf(
   cluster: KubeCluster,
   live: KubeObject,

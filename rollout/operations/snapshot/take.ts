@@ -15,10 +15,10 @@ import {
 import { expected, Failure } from "../../ports";
 import { isDone, runJob, type SnapshotJob } from "./job";
 
-/** Clients write on while an update is interrupted: its next attempt needs those writes as well. */
+/** Clients keep writing while an update is interrupted, so a later retry needs a new snapshot. */
 const FRESH_MS = 3_600_000;
 
-/** Whether this update has a verified snapshot already: it was interrupted, or its first half has taken one. */
+/** Whether this update already has a verified snapshot, from an interrupted attempt or from its first half. */
 export async function hasSnapshot(cluster: Cluster, wanted: EtcdSpec): Promise<boolean> {
   return (
     isOnKubernetes(cluster) &&
@@ -51,7 +51,10 @@ export async function keepData(observation: Observation, wanted: EtcdSpec): Prom
   return name;
 }
 
-/** Saves the present data as a verified snapshot, unless a Job with this ID has done so. `job`: what errors say of it. */
+/**
+ * Saves the current data as a verified snapshot, unless a Job with this ID already has. `job`: includes the texts for
+ * errors.
+ */
 async function saveData(
   observation: Observation,
   wanted: EtcdSpec,
@@ -63,7 +66,7 @@ async function saveData(
   await runJob(observation.cluster, { ...job, name, start: () => startJob(observation, wanted, job.id, keptAs) });
 }
 
-/** The members may be on several stages: the snapshot comes from one that is ready, as it serves clients now. */
+/** Members may be on different stages, so pick a ready member and connect to it the way that its clients currently do. */
 async function startJob({ cluster }: KubeObservation, wanted: EtcdSpec, id: string, keptAs?: string): Promise<void> {
   const pod = (await cluster.pods()).find(({ ready }) => ready);
   if (!pod || !wanted.backup) throw new Failure("no-answer", "no member is ready");
@@ -76,12 +79,12 @@ async function startJob({ cluster }: KubeObservation, wanted: EtcdSpec, id: stri
   await cluster.ports.kube.apply(job);
 }
 
-/** Both halves of an update, and its next attempt, have the same spec. */
+/** Identifies an update by its spec, which is the same in both halves and in a retry. */
 function updateOf(wanted: EtcdSpec): string {
   return createHash("sha256").update(JSON.stringify(wanted)).digest("hex").slice(0, 16);
 }
 
-/** Runs the script of the timer on the leader's host, which has the newest data. */
+/** Runs the timer's snapshot script on the leader's host, which has the newest data. */
 async function saveOnHost(
   { cluster, pods, leader }: Observation,
   wanted: EtcdSpec,

@@ -21,7 +21,7 @@ interface Service {
   status?: { loadBalancer?: { ingress?: { ip?: string; hostname?: string }[] } };
 }
 
-/** Finds the addresses of the cluster in the settings of pods. It reads nothing before its first call, and each object once. */
+/** Finds the cluster's addresses in pod settings. It reads objects lazily, and each one only once. */
 export function endpointReader(
   cluster: KubeCluster,
   leaves: LeafSpec[],
@@ -31,7 +31,7 @@ export function endpointReader(
   const objects = new Map<string, Promise<KubeObject | undefined>>();
   const read = (kind: string, name: string): Promise<KubeObject | undefined> => {
     const key = `${kind}/${name}`;
-    // A role may be limited to the cluster's own objects.
+    // An RBAC role may be limited to the cluster's own objects.
     if (!objects.has(key)) objects.set(key, cluster.get("v1", kind, name).catch(tolerate("forbidden")));
     return objects.get(key)!;
   };
@@ -64,7 +64,7 @@ function targetOf(spec: EtcdSpec, { spec: service, status }: Service, servedName
   ]
     .flat()
     .map((name) => canonicalIp(name) ?? name)
-    // In a pod, these lead to the pod itself.
+    // Inside a pod, these point to the pod itself.
     .filter((name) => !/^(localhost$|127\.|::1$)/.test(name));
   const member = `${spec.name}-\\d+`;
   const services = `${clientServiceName(spec)}|${member}|([\\w-]+\\.)?${headlessServiceName(spec)}`;
@@ -77,7 +77,7 @@ function targetOf(spec: EtcdSpec, { spec: service, status }: Service, servedName
   };
 }
 
-/** The variables with which Kubernetes announces the Service in its namespace. */
+/** The environment variables that Kubernetes sets for the Service in its namespace. */
 function serviceLinks(spec: EtcdSpec, { spec: service }: Service): Record<string, string> {
   const prefix = clientServiceName(spec).toUpperCase().replaceAll("-", "_");
   const address = service?.clusterIP ?? clientServiceName(spec);

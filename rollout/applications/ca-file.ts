@@ -2,19 +2,19 @@ import { createHash, type X509Certificate } from "node:crypto";
 import type { KubeObject } from "../../manifests";
 import { anchorsOf, certificatesBeyond, endOf } from "../x509";
 
-/** When an update has added CAs to `ca.crt`, the length of the text before them, and a hash of the whole. */
+/** Records when an update added CAs to `ca.crt`, the length of the text before them, and a hash of the whole file. */
 const ADDED = "pulumi-etcd/added-cas";
 
-/** The key `ca.crt` of a client's Secret. */
+/** The `ca.crt` key of a client's Secret. */
 export interface CaFile {
   pem: string;
-  /** The part that the source of certificates has written. */
+  /** The part that the certificate source wrote. */
   own: string;
-  /** When an update has appended the rest, in milliseconds since 1970; absent if there is none. */
+  /** When an update appended the rest, in milliseconds since the epoch; absent if nothing was appended. */
   addedAt?: number | undefined;
 }
 
-/** The annotation outlives a write by cert-manager, so it counts only for the text that it was made for. */
+/** The annotation survives a write by cert-manager, so it counts only if its hash matches the file. */
 export function caFileOf(secret: KubeObject | undefined): CaFile {
   const pem = Buffer.from((secret?.data as Record<string, string> | undefined)?.["ca.crt"] ?? "", "base64").toString();
   const [time = "", length, hash] = secret?.metadata.annotations?.[ADDED]?.split(" ") ?? [];
@@ -22,7 +22,7 @@ export function caFileOf(secret: KubeObject | undefined): CaFile {
   return { pem, own: pem.slice(0, Number(length)), addedAt: Date.parse(time) };
 }
 
-/** The CAs of the trust bundle that `ca.crt` needs to verify these server certificates for as long as the bundle does. */
+/** The trust bundle's CAs that `ca.crt` needs in order to verify these server certificates as long as the bundle can. */
 export function lackingCas(caFile: string, servers: string[], bundle: string): X509Certificate[] {
   const lacking = servers.flatMap((server) => {
     const until = Math.max(...anchorsOf(server, caFile).map(endOf));

@@ -14,17 +14,17 @@ import {
 
 /** What the update does to the CAs that applications depend on. */
 export interface CaChanges {
-  /** The CAs that stay, PEM. */
+  /** The final set of CAs (PEM). */
   settled: string;
-  /** Whether members go on to a server certificate of another CA, or clients to another certificate of the same CA. */
+  /** Whether members move to a server certificate from a different CA, or clients to a renewed certificate of that CA. */
   changesCa: boolean;
   /** Whether members stop trusting some CA. */
   drops: boolean;
-  /** If a change of the CA is reverted: when it began. Processes that are older have the files of the CA that stays. */
+  /** When the CA rotation began, if it is being reverted. Processes older than that already have the right files. */
   revertsSince?: number | undefined;
 }
 
-/** `isReissued`: only in a preview, whether the Secret of the spec is yet to get its server certificate. */
+/** `isReissued` is for previews only, and says that the spec's Secret has yet to get its new server certificate. */
 export async function readCaChanges(
   { cluster, liveTls }: KubeObservation,
   { bundle, settled }: { bundle: string; settled: string },
@@ -48,15 +48,15 @@ export async function readCaChanges(
 export interface Restart {
   application: Application;
   files: Files;
-  /** Whether some of them would lose their access in this update. */
+  /** Whether some of its pods would lose access in this update without a restart. */
   isVital: boolean;
-  /** Why it was not rolled out before this update, or cannot be. Unless the restart is vital, that stops no update. */
+  /** Why its rollout was unfinished before this update, or cannot happen. Blocks an update only if `isVital` is set. */
   stuck: string | undefined;
-  /** Whether an earlier update has asked its controller already. */
+  /** Whether an earlier update has already triggered this restart. */
   isBegun: boolean;
 }
 
-/** `getsNewFiles`: only in a preview, whether the update will have changed its files. */
+/** `getsNewFiles` is for previews only, and says that the update will change the application's files. */
 export async function findRestart(
   cluster: KubeCluster,
   application: Application,
@@ -70,17 +70,17 @@ export async function findRestart(
   const stamp = stampOf(spec, application.object.spec.template.metadata?.annotations);
   const isBegun = !getsNewFiles && isStampOf(stamp, files);
   const stuck = whyNotRolling(application) ?? notRolledOut(application);
-  // With the strategy Recreate, or a single pod of a StatefulSet, no old pod is left while the new ones fail.
+  // With the Recreate strategy, or a single-pod StatefulSet, no old pod is left while the new ones fail.
   const isAwaited = caChanges.changesCa && isBegun && notRolledOut(application) !== undefined;
   if (outdated.length === 0 && !isAwaited) return undefined;
   const isAtRisk = endangered(outdated, caChanges).length > 0;
-  // A pause cuts nobody off. It is the time to restart a workload by hand, or to bring it a fix that waits for this update.
+  // A pause locks nobody out. It gives time to restart a workload by hand, or to deploy a fix waiting on this update.
   const isLeftToPeople = whyNotRolling(application) !== undefined || (isBegun && stuck !== undefined);
   const isVital = spec.tls?.pauseCAChange ? isAtRisk && !isLeftToPeople : isAtRisk || isAwaited;
   return { application, files, stuck, isBegun, isVital };
 }
 
-/** Those of the outdated pods that may lose their access. */
+/** The outdated pods that may lose access. */
 export function endangered(
   outdated: ApplicationPod[],
   { changesCa, drops, revertsSince = 0 }: CaChanges,
@@ -89,7 +89,7 @@ export function endangered(
   return outdated.filter(({ starts }) => starts.length === 0 || !(Math.max(...starts) <= revertsSince));
 }
 
-/** Whether the update acts on it. Otherwise it only warns. */
+/** Whether the update performs the restart. Otherwise it only warns. */
 export function isActedOn({ application, isVital, isBegun, stuck }: Restart): boolean {
   return isVital || !((isBegun && stuck) || whyNotRolling(application));
 }

@@ -1,8 +1,8 @@
 import { CLIENT_PORT, canonicalIp, METRICS_PORT, METRICS_TLS_PORT, PEER_PORT } from "../../config";
 
-/** What one container is told. */
+/** The configuration that one container receives. */
 export interface Settings {
-  /** Its command line with its variables, and each of its files. */
+  /** Its command line together with its environment variables, followed by each of its files. */
   texts: string[];
   /** Whether it reads the cluster's trust bundle or one of its certificates. */
   readsOurFiles: boolean;
@@ -10,14 +10,14 @@ export interface Settings {
 
 /** An address of the cluster in the settings of a pod. */
 export interface Endpoint {
-  /** In lower case, without brackets or a final dot. */
+  /** Lowercase, without brackets or a trailing dot. */
   host: string;
   usesTls: boolean;
 }
 
 export interface Target {
   isHost(host: string): boolean;
-  /** Whether a wildcard of the server certificate covers it. Other programs may have such names, too. */
+  /** Whether a wildcard in the server certificate covers the host. Other programs may have such names too. */
   mayBeHost(host: string): boolean;
   httpPort?: number | undefined;
   nodePort?: number | undefined;
@@ -25,24 +25,26 @@ export interface Target {
 
 interface Mention {
   host: string;
-  /** Absent if the address does not tell. */
+  /** Absent if the address does not say. */
   usesTls: boolean | undefined;
 }
 
-/** Stands for a variable without a known value, as the ordinal of a member or as a port. */
+/** Stands in for a variable with an unknown value, such as a member ordinal or a port. */
 export const ANY_NUMBER = "0";
 
 const ADDRESS =
   /(?<![\w./@-])(?:([a-z][a-z0-9+]{1,15}):\/{2,3}(?:[^\s/@,]{1,200}@)?)?(\[[0-9a-f]*:[0-9a-f:]+\]|[a-z0-9][\w.-]*)(?::(\d+))?/gi;
 const TLS_SCHEME = /(^|\+)(https|grpcs|etcds|tls|ssl)$/i;
 
-/** The end of the text before a name that has neither dot nor port. Anywhere else, `etcd` may be a program or a kind of store. */
+/**
+ * What must precede a name with no dot or port to make it an address. Elsewhere, `etcd` may be a program or store type.
+ */
 const ADDRESS_KEY =
   /((host(_?name)?|endpoint|addr|address|server|service|url|uri|node|machine)(e?s)?["']?[=:\s]|etcd=)[\s"'[-]*$/i;
 const CLIENT_PORT_FOLLOWS = new RegExp(`^["']?\\s+["']?${CLIENT_PORT}\\b`);
 const OTHER_PORT = new RegExp(`\\b(${[PEER_PORT, METRICS_PORT, METRICS_TLS_PORT].join("|")})\\b`);
 
-/** The settings of etcdctl, and those that speak of both etcd and TLS. A program's own `--tls-cert-file` is neither. */
+/** etcdctl's TLS settings, and settings that mention both etcd and TLS. A program's own `--tls-cert-file` is neither. */
 const TLS_KEYS = [
   /-{0,2}(trusted[-_])?ca[-_]?(cert|file|path)([-_]?(file|path))?/,
   /--cert/,

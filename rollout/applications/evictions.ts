@@ -3,8 +3,8 @@ import type { StoppingKubePorts } from "../ports/stopping";
 import type { Application, ApplicationPod } from "./workloads";
 
 /**
- * A StatefulSet replaces no pod while one is not ready, not even that one. One restart evicts such pods one at a time, and each
- * once: the controller may bring it back from the old template, and then another eviction would change nothing.
+ * A StatefulSet replaces no pod while one is not ready, not even that pod. So a restart evicts such pods one at a time,
+ * and each only once: the controller may recreate it from the old template, and then another eviction would not help.
  */
 export class Evictions {
   private readonly evicted = new Set<string>();
@@ -18,9 +18,9 @@ export class Evictions {
     // A config may name the members' own workload, whose pods only `stopMember` may evict.
     if ([spec.name, spec.migrate?.statefulSet].includes(object.metadata.name)) return;
     const newest = object.status?.updateRevision;
-    // A pod with the new files blocks as well, if its template was broken and has been fixed since.
+    // A pod with the new files also blocks the rollout if its template was broken and has since been fixed.
     const isOld = (pod: ApplicationPod): boolean => outdated.includes(pod) || (pod.revision ?? newest) !== newest;
-    // The controller creates no pod before those with lower ordinals are ready.
+    // Lowest ordinal first: the controller creates no pod until those with lower ordinals are ready.
     const [next] = pods
       .filter((pod) => !pod.ready && isOld(pod) && !this.evicted.has(pod.name))
       .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
@@ -30,7 +30,7 @@ export class Evictions {
     this.last = { name: next.name, uid: next.uid, at: ports.clock.monotonic() };
   }
 
-  /** Pods may need each other to become ready, so one that has come back is not awaited for the whole deadline. */
+  /** Pods may need each other to become ready, so wait only half the deadline for one that was recreated. */
   private isWaiting(pods: ApplicationPod[]): boolean {
     const { last, cluster } = this;
     if (pods.some(({ uid, isTerminating }) => isTerminating || uid === last?.uid)) return true;

@@ -4,22 +4,22 @@ import { earliestEnd } from "./former-end";
 import { type Files, isOlder, readFiles, stampOf } from "./loaded";
 import { type Application, declaredWorkloads, notRolledOut, readApplications, whyNotRolling } from "./workloads";
 
-/** Until when a declared workload can connect with the certificate that it has read. */
+/** How long a declared workload can keep connecting with the certificate that it has loaded. */
 export interface LoadedUntil {
   ref: string;
   alias: LeafAlias;
   ends: number;
   /** Whether the Secret has a newer certificate already. */
   isOutdated: boolean;
-  /** Of the certificate in the Secret. */
+  /** The common name of the certificate in the Secret. */
   commonName: string | undefined;
-  /** Why its controller does not replace the pods that have the older one. */
+  /** Why its controller is not replacing the pods that have the older certificate. */
   stuck: string | undefined;
 }
 
 /**
- * A workload that does not exist yet will read the present certificate. `periodOf`: the time between two renewals of a
- * certificate, if it is known.
+ * A workload that does not exist yet will load the current certificate. `periodOf` returns the time between two
+ * renewals of a certificate, if known.
  */
 export async function readLoaded(
   cluster: KubeCluster,
@@ -50,7 +50,7 @@ export async function readLoaded(
   return (await Promise.all(all)).flat();
 }
 
-/** A rollout for other reasons does not count: the next update asks for its own. */
+/** A rollout for other reasons does not count, because the next update triggers its own. */
 function whyStuck(spec: EtcdSpec, application: Application, files: Files): string | undefined {
   const stamp = stampOf(spec, application.object.spec.template.metadata?.annotations);
   const isBegun = stamp?.certificates === files.stamp.certificates;

@@ -1,7 +1,7 @@
 import type { LeafFile } from "./loaded";
 import type { ApplicationPod } from "./workloads";
 
-/** The certificate that the pod has read is gone, so its expiry is counted back by whole periods of renewal. */
+/** The certificate that the pod loaded is gone, so estimate its expiry by counting back whole renewal periods. */
 export function earliestEnd(
   { createdAt, starts }: Pick<ApplicationPod, "createdAt" | "starts">,
   file: LeafFile,

@@ -6,10 +6,10 @@ import { anchorsOf, certificatesOf, endOf, firstEnding } from "../x509";
 import { caFileOf } from "./ca-file";
 import { type Application, type ApplicationPod, createdAt } from "./workloads";
 
-/** Begins an annotation of a pod template. One application may use several clusters, so their names follow. */
+/** Prefix of a pod template annotation. The cluster name follows, because one application may use several clusters. */
 const LOADED = "pulumi-etcd/loaded-";
 
-/** The time of an addition is taken before its write has reached the API server and the kubelets. */
+/** The time of adding a CA is recorded before the write reaches the API server and the kubelets. This covers the gap. */
 const WRITE_MS = 2000;
 
 /** The files that were in place when an update restarted a workload. Its pods have read these or newer ones. */
@@ -17,29 +17,29 @@ export interface Stamp {
   /** Hashes of the client certificates, and of the CAs of the server certificate. */
   certificates: string;
   cas: string;
-  /** When the first of them expires, RFC 3339. */
+  /** When the first of these certificates expires, in RFC 3339 format. */
   expires: string;
-  /** For an application without the trust bundle: when an update had added CAs to the Secrets of its certificates. */
+  /** For an application that does not use the trust bundle: when an update added CAs to its certificates' Secrets. */
   addedAt?: number | undefined;
 }
 
-/** What a pod reads if it starts now. */
+/** The files that a pod would read if it started now. */
 export interface Files {
   stamp: Stamp;
   leaves: LeafFile[];
-  /** The CAs by which it will trust the members once the update has ended. */
+  /** The CAs that it will verify the members with after the update. */
   cas: X509Certificate[];
 }
 
 export interface LeafFile {
   spec: LeafSpec;
   leaf: X509Certificate;
-  /** When the first certificate of its chain expires. */
+  /** The earliest expiry in its chain. */
   ends: number;
   /** When the Secret was created, and when it got this content. */
   createdAt: number;
   writtenAt: number;
-  /** When an update has added CAs to its `ca.crt`. */
+  /** When an update added CAs to its `ca.crt`. */
   addedAt: number | undefined;
 }
 
@@ -51,7 +51,7 @@ export function stampText({ certificates, cas, expires, addedAt }: Stamp): strin
   return [certificates, cas, expires, ...(addedAt === undefined ? [] : [addedAt])].join(" ");
 }
 
-/** Whether a workload was restarted for these files. CAs that have left its Secret since are no reason for another restart. */
+/** Whether a workload was restarted for these files. Removing CAs from its Secret is no reason for another restart. */
 export function isStampOf(stamp: Stamp | undefined, files: Files): boolean {
   const addedAt = files.stamp.addedAt ?? stamp?.addedAt;
   return stamp !== undefined && stampText(stamp) === stampText({ ...files.stamp, addedAt });
@@ -63,7 +63,7 @@ export function stampOf(spec: Pick<EtcdSpec, "name">, annotations: Record<string
   return { certificates, cas, expires, ...(added && { addedAt: Number(added) }) };
 }
 
-/** `trusted`: the CAs that stay, PEM. */
+/** `trusted` is the final set of CAs (PEM). */
 export async function readFiles(
   cluster: KubeCluster,
   application: Pick<Application, "leaves"> & { readsBundle?: boolean },
@@ -101,8 +101,8 @@ function hashOf(certificates: X509Certificate[]): string {
 }
 
 /**
- * The pods that may have read older files. `changesCa`: whether the CA by which they trust the members is being replaced. Nothing
- * tells when the trust bundle got the new one, so only a stamp counts then.
+ * The pods that may have loaded older files. `changesCa` says whether the CA that they verify the members with is being
+ * replaced. Nothing records when the trust bundle got the new CA, so in that case only a stamp counts.
  */
 export function outdatedPods(
   spec: EtcdSpec,
@@ -115,7 +115,7 @@ export function outdatedPods(
     if (changesCa && files.leaves.some((file) => !pod.secrets.includes(file.spec.secretName))) return true;
     const stamp = stampOf(spec, pod.annotations);
     const { addedAt } = files.stamp;
-    // It may have started between a renewal and the update that brought the old CA back.
+    // The pod may have started between a renewal and the update that brought the old CA back.
     if (changesCa && addedAt !== undefined && stamp?.addedAt !== addedAt && pod.createdAt <= addedAt + WRITE_MS)
       return true;
     const startedAt = Math.min(...pod.starts);
@@ -125,9 +125,9 @@ export function outdatedPods(
   });
 }
 
-/** The start of a container proves less than that of the pod: the kubelet updates the files of a running pod with a delay. */
+/** A container's start time proves less than the pod's, because the kubelet updates a running pod's files with a delay. */
 export function isOlder(pod: ApplicationPod, { spec, createdAt: existsSince, writtenAt }: LeafFile): boolean {
-  // A pod of an earlier template, which its controller replaces anyway.
+  // A pod from an older template, which its controller replaces anyway.
   if (!pod.secrets.includes(spec.secretName)) return false;
   const isFirstContent = writtenAt <= existsSince;
   return isFirstContent ? Math.min(...pod.starts) < existsSince : pod.createdAt <= writtenAt;

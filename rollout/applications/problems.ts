@@ -21,12 +21,12 @@ import {
   whyNotRolling,
 } from "./workloads";
 
-/** Something wrong with an entry of `tls.clients[].restart`. */
+/** A problem with an entry in `tls.clients[].restart`. */
 export interface ApplicationProblem {
   problem: CodedProblem;
-  /** Whether completing a change of the CA would cut the application off. */
+  /** Whether completing a CA rotation would lock the application out. */
   cutsOff: boolean;
-  /** Whether the update would do so in any case, even with a pause. */
+  /** Whether the update would lock it out regardless, even with a pause. */
   isCertain?: boolean;
 }
 
@@ -58,7 +58,7 @@ interface Found {
   cutsOff?: boolean;
 }
 
-/** The same program may create it later. But if an unlisted workload has the certificate, the name is probably wrong. */
+/** The same program may create the workload later. But if an unlisted one uses the Secret, the name is probably wrong. */
 function absent({ ref, alias }: Declared, spec: EtcdSpec, pods: KubeObject[]): Found {
   const { secretName } = certificateOf(spec.tls, alias)!;
   const listed = declaredWorkloads(spec).map((each) => each.ref);
@@ -83,14 +83,14 @@ function problemOf(application: Application, spec: EtcdSpec, previous: EtcdSpec 
   }
   const bundle = `ConfigMap ${trustBundleName(spec)}`;
   if (!readsOurFiles(application)) {
-    // It cannot have them before they exist, and need not while plaintext works.
+    // The application cannot mount the files before they exist, and does not need them while plaintext works.
     if (before === undefined || spec.tls!.client.alsoPlaintext) return undefined;
     const rule = `uses neither Secret ${secretName} nor ${bundle}, so no update restarts it`;
     return { rule, fix: "Mount that Secret, or correct the name" };
   }
   const fixed = whyNotRolling(application);
   if (fixed) {
-    // A refusal also stops the change of a workload that the same program declares.
+    // A refusal also blocks the fix to a workload that the same program declares, so suggest the pause.
     const fix = `Change that. If this stops an update, set ${PAUSE_KEY} to true meanwhile. To restart its pods yourself, do so during that pause, and take the workload out of \`restart\` when you remove the key`;
     return { rule: `cannot be restarted, because ${fixed}`, fix, cutsOff: true };
   }

@@ -3,7 +3,7 @@ import type { KubeObject } from "../../manifests";
 
 export type PodSpec = Partial<core.v1.PodSpec>;
 
-/** The names of the objects that a pod reads, as files or as variables. */
+/** The names of the objects that a pod reads, as files or as environment variables. */
 export interface References {
   secrets: string[];
   configMaps: string[];
@@ -29,7 +29,7 @@ export function referencesOf({ volumes = [], containers = [], initContainers = [
   };
 }
 
-/** Whether a container gets this key of a Secret, as a file or as a variable. */
+/** Whether a container gets this key of a Secret, as a file or as an environment variable. */
 export function readsKey(
   { volumes = [], containers = [], initContainers = [] }: PodSpec,
   secret: string,
@@ -55,7 +55,7 @@ export function readsKey(
   return asFile || asVariable;
 }
 
-/** What has created a pod, such as `deployment/storefront`, or else `pod/<name>`. It needs no right to read the owners. */
+/** The pod's workload, such as `deployment/storefront`, or else `pod/<name>`. Needs no permission to read the owners. */
 export function workloadOf({ metadata }: KubeObject): string {
   const { ownerReferences = [] } = metadata as { ownerReferences?: Owner[] };
   const { kind, name } = ownerReferences.find(({ controller }) => controller) ?? { kind: "Pod", name: metadata.name };

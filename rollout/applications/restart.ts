@@ -13,7 +13,7 @@ export function restartStep({ application }: { application: Declared }): PlanSte
   return { kind: "restart-application", application: application.ref };
 }
 
-/** Has the workload's controller replace its pods, as `kubectl rollout restart` does, and waits for that. */
+/** Has the workload's controller replace its pods, as `kubectl rollout restart` does, and waits until it is done. */
 export async function restartApplication(cluster: KubeCluster, restart: Restart, caChanges: CaChanges): Promise<void> {
   const { spec } = cluster;
   const { application, files } = restart;
@@ -33,14 +33,16 @@ export async function restartApplication(cluster: KubeCluster, restart: Restart,
   }
 }
 
-/** An application that was failing already stops only an update that would cut it off. */
+/** An application that was already failing blocks the update only if the update would lock it out. */
 async function canGoOn(cluster: KubeCluster, restart: Restart, caChanges: CaChanges): Promise<boolean> {
   if (caChanges.changesCa || restart.stuck === undefined) return false;
   const [application] = await readApplications(cluster, [restart.application]);
   return endangered(outdatedPods(cluster.spec, application?.pods ?? [], restart.files, false), caChanges).length === 0;
 }
 
-/** Under a field manager of its own, so that the tool that maintains the workload neither sees a difference nor removes it. */
+/**
+ * Uses a dedicated field manager, so that the tool that manages the workload neither sees a diff nor undoes the change.
+ */
 export async function annotateTemplate(
   cluster: KubeCluster,
   { ref, object }: Application,
@@ -69,14 +71,14 @@ interface Goal {
   outdated(pods: ApplicationPod[]): ApplicationPod[];
 }
 
-/** Each pod that is replaced begins a new deadline, so that the size of a workload does not matter. */
+/** The deadline resets with each replaced pod, so that the size of a workload does not matter. */
 export async function awaitNewPods(cluster: KubeCluster, application: Application, goal: Goal): Promise<void> {
   let left: number | undefined = application.pods.length;
   const evictions = new Evictions(cluster);
   while (left !== undefined) left = await awaitProgress(cluster, application, goal, left, evictions);
 }
 
-/** Returns how many outdated pods are left as soon as they are fewer than `before`; undefined when the restart is over. */
+/** Returns the number of outdated pods as soon as it drops below `before`, or undefined when the restart is complete. */
 function awaitProgress(
   cluster: KubeCluster,
   declared: Declared,
@@ -108,7 +110,7 @@ function wayOn({ spec }: KubeCluster, { application, isVital }: Restart): string
   const state = isVital
     ? "The members still trust the old and the new CA"
     : "Its old certificate works until it expires";
-  // Outside of a pause, every update waits for the application, and Pulumi changes a workload only after the cluster that it uses.
+  // Unless paused, every update waits for the application, and Pulumi changes a workload only after its cluster.
   const fix =
     isVital && !spec.tls?.pauseCAChange
       ? `Repair the application, then repeat the update. If the fix is in this program, the workload gets it only after the cluster's update: set ${PAUSE_KEY} to true with the fix, update, and then remove the key and update again. A revert of the change goes back to the old CA`
@@ -118,7 +120,7 @@ function wayOn({ spec }: KubeCluster, { application, isVital }: Restart): string
   );
 }
 
-/** What else a fix of its template needs to reach the pods. */
+/** The extra step that a StatefulSet needs before a template fix reaches its pods. */
 function statefulAdvice({ object: { kind, spec } }: Application): string[] {
   if (kind !== "StatefulSet") return [];
   const partition = spec.updateStrategy?.rollingUpdate

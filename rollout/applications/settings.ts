@@ -7,20 +7,20 @@ type Values = Record<string, string>;
 
 export interface ApplicationContext {
   namespace: string;
-  /** The data of the pod's ConfigMaps, by their names. */
+  /** The data of the pod's ConfigMaps, by name. */
   configMaps: Map<string, Values>;
-  /** The variables that Kubernetes gives every container. */
+  /** The environment variables that Kubernetes gives every container. */
   inherited: Values;
   areOurs(references: References): boolean;
 }
 
-/** As Kubernetes and shells write them, and a range such as `{0..2}`. */
+/** Matches variables in Kubernetes and shell syntax, and ranges such as `{0..2}`. */
 const VARIABLE = /\$\((\w+)\)|\$\{(\w+)(?::?-([^}]*))?\}|\$(\w+)|\{\d[\d.,]*\}/g;
 
-/** Not empty, because such a variable may hold a certificate. */
+/** Stands in for a value from a Secret. It is not empty, because such a variable may hold a certificate. */
 const IN_SECRET = "unseen";
 
-/** What each container of a pod is told, apart from what is in Secrets or in its image. */
+/** The configuration of each container in a pod, except for what is in Secrets or in its image. */
 export function settingsOf(pod: PodSpec, surroundings: ApplicationContext): Settings[] {
   const { containers = [], initContainers = [], volumes = [] } = pod;
   const all = [...initContainers, ...containers];
@@ -29,7 +29,7 @@ export function settingsOf(pod: PodSpec, surroundings: ApplicationContext): Sett
       (container.volumeMounts ?? []).some((each) => each.name === name);
     return referencesOf({ containers: [container], volumes: volumes.filter(isMounted) });
   };
-  // Files that only an init container reads are handed on, as copies.
+  // If only an init container reads our files, assume that it copies them for the other containers.
   const areHandedOn =
     surroundings.areOurs(referencesOf(pod)) && !containers.map(referencesFor).some(surroundings.areOurs);
   return all.map((container) => {

@@ -3,10 +3,10 @@ import { FatalError, type KubeCluster, overdue } from "../cluster";
 import { annotateTemplate, awaitNewPods } from "./restart";
 import { type Application, notRolledOut } from "./workloads";
 
-/** Begins an annotation of a pod template. The name of the cluster follows. */
+/** Prefix of a pod template annotation. The cluster name follows. */
 const TOKENS = "pulumi-etcd/tokens-";
 
-/** Replaces the pods of a workload, so that they get new tokens. With the same `since`, it only continues that restart. */
+/** Replaces a workload's pods so that they get new tokens. A call with the same `since` resumes the same restart. */
 export async function restartToSignIn(cluster: KubeCluster, application: Application, since: string): Promise<void> {
   const { ports, spec } = cluster;
   const name = `${TOKENS}${spec.name}`;
@@ -19,7 +19,7 @@ export async function restartToSignIn(cluster: KubeCluster, application: Applica
     });
   } catch (error) {
     const { message } = overdue(error);
-    // Otherwise a fix in the same program, which comes after the cluster's update, would never reach it.
+    // Only warn, or a fix in the same program, which is applied after the cluster's update, would never reach it.
     if (notRolledOut(application))
       return ports.report.warn?.(`${message}. It was not available before either, so the update goes on`);
     const fix = `Repair the application, then repeat the update. To go on without it, remove it from etcd:${leafPath(application.alias)}.restart`;

@@ -6,17 +6,17 @@ import { type Files, isOlder, type LeafFile, readFiles } from "./loaded";
 import { workloadOf } from "./references";
 import { applicationPod, declaredWorkloads, readPods } from "./workloads";
 
-/** Until when an application can connect that neither reloads its certificate nor is restarted by updates. */
+/** How long an application can keep connecting if it neither reloads its certificate nor is restarted by updates. */
 export interface UndeclaredUntil {
   alias: LeafAlias;
-  /** A workload of the namespace, or words for an application that runs elsewhere. */
+  /** A workload in the namespace, or a description of an application that runs elsewhere. */
   by: string;
   ends: number;
   /** Whether the Secret has a newer certificate already. */
   isOutdated: boolean;
-  /** Whether no pod is known to read it. */
+  /** Set if no pod is known to read the Secret. */
   isElsewhere?: true;
-  /** If it runs elsewhere: when the certificate before the present one expires at the earliest. Nothing shows which it has. */
+  /** If it runs elsewhere: the earliest that the previous certificate can expire. Nothing shows which one it uses. */
   formerEnds?: number;
 }
 
@@ -26,7 +26,7 @@ export function readOnce({ tls }: Pick<EtcdSpec, "tls">): LeafSpec[] {
   return (tls?.clients ?? []).filter(({ alias }) => !reloaded.includes(alias));
 }
 
-/** `periodOf`: as for `readLoaded`. */
+/** See `readLoaded` for `periodOf`. */
 export async function readUndeclared(
   cluster: KubeCluster,
   bundle: string,
@@ -37,7 +37,7 @@ export async function readUndeclared(
   if (leaves.length === 0) return [];
   const files = await readFiles(cluster, { leaves }, bundle);
   const areFirst = await Promise.all(files.leaves.map((file) => isFirst(cluster, file)));
-  // A namespace may have many pods, and before a renewal all have the same certificate.
+  // Listing pods can be expensive, and before the first renewal they all have the same certificate.
   const all = areFirst.every(Boolean) ? [] : await readPods(cluster);
   const declared = declaredWorkloads(spec).map(({ ref }) => ref);
   const pods = all
@@ -56,7 +56,7 @@ export async function readUndeclared(
   });
 }
 
-/** People also renew a certificate by deleting its Secret, which only the Certificate remembers. */
+/** Whether the certificate was never renewed. If someone renewed it by deleting the Secret, only the Certificate knows. */
 async function isFirst(cluster: KubeCluster, { spec, createdAt, writtenAt }: LeafFile): Promise<boolean> {
   if (writtenAt > createdAt) return false;
   if (!spec.issuerRef) return true;
@@ -64,11 +64,11 @@ async function isFirst(cluster: KubeCluster, { spec, createdAt, writtenAt }: Lea
   return (certificate?.status as { revision?: number } | undefined)?.revision === 1;
 }
 
-/** It counts with the present certificate, because no restart could end an alert about the former one. */
+/** Assumes the current certificate, because no restart could ever clear an alert about the previous one. */
 function unseen(file: LeafFile, cas: Files["cas"], period: number | undefined): UndeclaredUntil {
   const { spec, ends, createdAt, writtenAt } = file;
   const formerEnds = earliestEnd({ createdAt: writtenAt, starts: [] }, file, period);
-  // A certificate that is older than every CA has stopped working already.
+  // A certificate that is older than every CA has already stopped working.
   const isTrusted = cas.some(({ validFrom }) => Date.parse(validFrom) <= formerEnds - lifetimeOf(file));
   const former = writtenAt > createdAt && isTrusted && { formerEnds };
   return {

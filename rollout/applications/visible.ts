@@ -7,14 +7,14 @@ import { readFiles } from "./loaded";
 import { type PodSpec, referencesOf, workloadOf } from "./references";
 import { createdAt, declaredWorkloads, readPods } from "./workloads";
 
-/** A pod of the namespace, and what its spec shows of how it connects. */
+/** A pod in the namespace, and what its spec shows about how it connects. */
 export interface VisibleClient {
   /** Such as `deployment/storefront`. */
   ref: string;
   createdAt: number;
-  /** The certificates of the last and the present spec whose Secrets it reads. */
+  /** The certificates, from the previous and the current spec, whose Secrets it reads. */
   leaves: LeafSpec[];
-  /** Those of them whose Secrets the present spec lacks. */
+  /** The `leaves` whose Secrets are not in the current spec. */
   orphans: LeafSpec[];
   readsBundle: boolean;
   /** The addresses of the cluster in its settings. The first call reads its ConfigMaps. */
@@ -26,7 +26,7 @@ export interface VisibleClient {
   keepsUp: boolean;
 }
 
-/** Without the cluster's own pods. `servedNames`: those of the present server certificate. */
+/** Excludes the cluster's own pods. `servedNames` are the names in the current server certificate. */
 export async function readVisibleClients(
   cluster: KubeCluster,
   previous: EtcdSpec | undefined,
@@ -63,9 +63,9 @@ export async function readVisibleClients(
     });
 }
 
-/** While members keep their old server certificate: whether the pod has started with both CAs and its new certificates. */
+/** Whether the pod started with both CAs and its new certificates. Applies while members keep their old certificate. */
 export async function startedWithNewFiles(cluster: KubeCluster, client: VisibleClient): Promise<boolean> {
-  // The copy is made after the trust bundle has got the new CA.
+  // The copy is made after the new CA is added to the trust bundle.
   const held = await cluster.get("v1", "Secret", heldSecretName(cluster.spec));
   if (!held || client.orphans.length > 0) return false;
   const { leaves } = await readFiles(cluster, client, "");
@@ -79,7 +79,7 @@ function isOwn({ name, workload }: EtcdSpec, pod: KubeObject): boolean {
   );
 }
 
-/** The kubelet updates neither variables nor files that are mounted with `subPath`. */
+/** The kubelet updates neither environment variables nor files that are mounted with `subPath`. */
 function reloads(spec: EtcdSpec, pod: PodSpec, leaves: LeafSpec[]): boolean {
   const { containers = [], volumes = [] } = pod;
   const pinned = containers

@@ -22,7 +22,7 @@ export interface Application extends Declared {
   pods: ApplicationPod[];
   /** The names of all Secrets that it reads. */
   secrets: string[];
-  /** The client certificates of the spec among these. */
+  /** The spec's client certificates whose Secrets it reads. */
   leaves: LeafSpec[];
   configMaps: string[];
   readsBundle: boolean;
@@ -41,7 +41,7 @@ export interface Workload extends KubeObject {
   status?: Partial<apps.v1.StatefulSetStatus & apps.v1.DaemonSetStatus>;
 }
 
-/** Times are milliseconds since 1970, rounded down to seconds. */
+/** Times are in milliseconds since the epoch, rounded down to whole seconds. */
 export interface ApplicationPod {
   name: string;
   uid: string;
@@ -52,13 +52,13 @@ export interface ApplicationPod {
   starts: number[];
   ready: boolean;
   isTerminating: boolean;
-  /** Of a StatefulSet's template. */
+  /** The revision of its StatefulSet's template. */
   revision: string | undefined;
-  /** Why a container waits, or the pod has no node. */
+  /** Why a container is waiting, or the pod is not scheduled. */
   trouble: string | undefined;
 }
 
-/** Each workload once. */
+/** The declared workloads, without duplicates. */
 export function declaredWorkloads({ tls }: Pick<EtcdSpec, "tls">): Declared[] {
   const all = (tls?.applications ?? []).flatMap(({ alias, restart = [] }) => restart.map((ref) => ({ ref, alias })));
   return all.filter(({ ref }, index) => all.findIndex((other) => other.ref === ref) === index);
@@ -71,7 +71,7 @@ export function restartRights(spec: EtcdSpec): Right[] {
   );
 }
 
-/** Leaves out those that do not exist. */
+/** Skips declared workloads that do not exist. */
 export async function readApplications(
   cluster: KubeCluster,
   declared: Declared[] = declaredWorkloads(cluster.spec),
@@ -112,7 +112,7 @@ export function readsOurFiles({ leaves, readsBundle }: Application): boolean {
   return leaves.length > 0 || readsBundle;
 }
 
-/** Whether it has the members' CA from the Secret of its certificate, as far as its pods show. */
+/** Whether it gets the members' CA from its certificate's Secret, as far as its pod spec shows. */
 export function needsCaFile({ getsCaFile, readsBundle }: Application): boolean {
   return getsCaFile && !readsBundle;
 }

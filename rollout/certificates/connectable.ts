@@ -12,20 +12,20 @@ import {
   union,
 } from "../x509";
 
-/** The certificates of the engine's connections, as far as they are known, each with the key that it comes from. */
+/** The certificates for the engine's connections, as far as they are known, each with the config key it comes from. */
 export type ComingLeaves = { [Side in "server" | "client"]?: ComingLeaf };
 
 interface ComingLeaf {
   path: string;
   material: SecretMaterial;
-  /** Present if the config decides about it. */
+  /** Set if the config determines it. */
   commonName?: string;
 }
 
 export interface TrustChange {
-  /** The key that adds CAs. */
+  /** The config key for adding CAs. */
   casPath: string;
-  /** What the trust bundle will hold in the end, PEM. */
+  /** The final trust bundle (PEM). */
   settled: string;
   leaves: ComingLeaves;
   /** Absent if no member has TLS yet. */
@@ -33,8 +33,8 @@ export interface TrustChange {
 }
 
 /**
- * Why the engine could not connect to the members during or after a change. A fault that the cluster has already is no
- * reason to refuse the change that ends it.
+ * Why the engine could not connect to the members during or after a change. An existing fault is no reason to refuse
+ * the change that fixes it.
  */
 export async function connectionProblems(tls: TlsPort | undefined, change: TrustChange): Promise<CodedProblem[]> {
   const { casPath, settled, leaves, live } = change;
@@ -78,7 +78,7 @@ async function handshakeProblems(
   return [{ code: "ETCD_CERTIFICATE_UNUSABLE", path, rule, fix }];
 }
 
-/** Go then leaves the authority key identifier out, without which OpenSSL looks for no other signer. */
+/** In this case Go omits the authority key identifier, and without it OpenSSL does not look for another signer. */
 function isNamedAfterIssuer({ certificate }: SecretMaterial): boolean {
   const [leaf] = certificatesOf(certificate);
   return leaf?.subject !== undefined && leaf.subject === leaf.issuer && !leaf.verify(leaf.publicKey);
@@ -105,8 +105,8 @@ function tooManyCas(path: string, bundle: string, bytes: number): CodedProblem {
 }
 
 /**
- * Says if this change leaves the trust bundle without the root above the server certificate. `serverCas`: its CAs, PEM,
- * for a certificate that does not exist yet.
+ * Warns if this change leaves the trust bundle without the root CA of the server certificate. `serverCas` gives its CAs
+ * (PEM) if the certificate does not exist yet.
  */
 export function rootWarnings({ casPath, settled, leaves, live }: TrustChange, serverCas = ""): string[] {
   const chains = leaves.server ? [leaves.server.material.certificate] : certificatesOf(serverCas).map(String);

@@ -7,12 +7,11 @@ import { awaitOwnClock } from "./own-clock";
 import { type CertificateObject, explain, failureMark, notIssued, throwIfFailed } from "./status";
 
 /**
- * Waits until cert-manager has issued every certificate of the spec. The Certificate must be Ready for its newest
- * generation and not be in reissue. Its Secret must hold a leaf that matches its key, has every requested SAN, comes
- * from the requested issuer, and chains to the trust bundle that the members mount.
+ * Waits until cert-manager has issued every certificate in the spec. The Certificate must be Ready for its newest
+ * generation and not being reissued. Its Secret must hold a certificate that matches its key, has every requested SAN,
+ * comes from the requested issuer, and chains to the trust bundle that the members mount.
  *
- * Ready alone is not sufficient: it stays True during a renewal, and after an edit it still describes the old
- * generation.
+ * Ready alone is not enough: it stays True during a renewal, and after an edit it still describes the old generation.
  */
 export async function awaitCertificates(
   cluster: KubeCluster,
@@ -35,8 +34,8 @@ export async function awaitCertificates(
 }
 
 /**
- * Checks the certificates that cert-manager does not issue before members are restarted: each must exist, and its CA
- * must stay trusted. Somebody may have changed one of the `tls.secrets` since the trust bundle was widened.
+ * Checks the certificates that do not come from cert-manager, before members restart: each must exist, and its CA must
+ * stay trusted. Somebody may have changed one of the `tls.secrets` after the trust bundle was extended.
  */
 export async function assertCertificates(cluster: KubeCluster, settled: string | undefined): Promise<void> {
   const { ports, spec } = cluster;
@@ -63,9 +62,9 @@ interface Awaited {
   name: string;
   secretName: string;
   issuerRef: IssuerRef;
-  /** Mark of an earlier failure, which does not end this wait. Absent: the failure that the first look finds. */
+  /** The `failureMark` of an earlier failure, which does not end this wait. Defaults to what the first read finds. */
   failedBefore?: string;
-  /** The certificate that a throwaway one stands for. */
+  /** The certificate that this test certificate stands in for. */
   probeOf?: LeafSpec;
 }
 
@@ -115,7 +114,7 @@ function wrongIssuer(secret: KubeObject, ref: IssuerRef): string | undefined {
 }
 
 /**
- * The purposes of a certificate. Several aliases can share one Secret, or one folder of a host; the certificate then
+ * The purposes of a certificate. Several aliases can share one Secret, or one directory on a host. The certificate then
  * needs the purposes of all of them.
  */
 export function purposesIn({ tls }: Pick<EtcdSpec, "tls">, { alias, secretName }: LeafSpec): Purpose[] {
@@ -123,7 +122,7 @@ export function purposesIn({ tls }: Pick<EtcdSpec, "tls">, { alias, secretName }
   return purposesOf(alias, ...sharing.map((other) => other.alias));
 }
 
-/** Why members that trust `bundle` cannot use a leaf; `undefined` if they can. */
+/** Why members that trust `bundle` cannot use a certificate; `undefined` if they can. */
 export function checkMaterial(
   material: SecretMaterial,
   asked: LeafSpec,
@@ -146,8 +145,8 @@ export function checkMaterial(
 }
 
 /**
- * Names that the spec requests and the leaf lacks, as happens if the leaf was issued for an older spec; `undefined` if
- * there are none.
+ * Names that the spec requests and the certificate lacks, for example because it was issued for an older spec;
+ * `undefined` if there are none.
  */
 export function checkNames(material: SecretMaterial, asked: LeafSpec): string | undefined {
   const names = subjectAltNames(material.certificate);

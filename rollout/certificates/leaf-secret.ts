@@ -6,8 +6,8 @@ import { chainFault } from "../x509";
 import { isForClient } from "./release";
 
 /**
- * Writes a leaf of the cluster's own CA. Throws `FatalError` if the members do not trust that CA yet, as after `pulumi
- * up --target`: a member that served this leaf would lose its connections.
+ * Writes a certificate from the cluster's own CA. Throws `FatalError` if the members do not trust that CA yet, as after
+ * `pulumi up --target`: a member that served this certificate would lose its connections.
  */
 export async function writeOwnLeaf(cluster: NamedCluster<KubePorts>, leaf: LeafSecret): Promise<void> {
   const bundle = (await readBundle(cluster)) ?? "";
@@ -25,7 +25,7 @@ export async function writeOwnLeaf(cluster: NamedCluster<KubePorts>, leaf: LeafS
   await platformPorts(cluster.ports).certificates.writeLeaf(cluster.spec, await withServedCa(cluster, leaf, bundle));
 }
 
-/** While members keep their old server certificate, a client gets that CA in the same write as its new certificate. */
+/** While members keep their old server certificate, a client gets the old CA in the same write as its new certificate. */
 export async function withServedCa(
   { ports, spec }: NamedCluster<KubePorts>,
   leaf: LeafSecret,

@@ -11,10 +11,10 @@ const DEFAULT_DURATION_SECONDS = 90 * 24 * 3600;
 const TOLERANCE_SECONDS = 600;
 
 /**
- * Says that a leaf was requested with another duration than the spec has now; `undefined` if not. cert-manager does not
- * act on every change of the duration. An issuer may shorten or extend the requested duration, and would do so again.
- * So the leaf's request is compared with the spec, not the leaf itself. If the request no longer exists, the leaf
- * stays.
+ * Reports a certificate that was requested with a different duration than the spec has now. cert-manager does not act
+ * on every change of the duration. An issuer may shorten or extend the requested duration, and would do so again, so
+ * the spec is compared with the CertificateRequest and not with the certificate. If the request is gone, the
+ * certificate is kept.
  */
 export async function lifetimeFault(
   { ports, spec }: KubeCluster,

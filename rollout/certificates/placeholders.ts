@@ -5,7 +5,7 @@ import { isAccepted } from "../x509";
 import { type CertificateSecret, isForClient } from "./release";
 import { ISSUED_FOR } from "./status";
 
-/** The Secrets of the spec that the members do not mount yet, each with the Secret that they mount instead. */
+/** The spec's Secrets that the members do not mount yet, each with the Secret that they mount instead. */
 export function movedSecrets({ cluster, liveTls }: Pick<Observation, "cluster" | "liveTls">) {
   return (cluster.spec.tls?.certificates ?? []).flatMap(({ alias, secretName }) => {
     const from = certificateOf(liveTls, alias)?.secretName;
@@ -16,10 +16,10 @@ export function movedSecrets({ cluster, liveTls }: Pick<Observation, "cluster" |
 }
 
 /**
- * Whether members can mount the Secrets of the spec before these have their new leaves. They cannot if one of the
- * Secrets already has a leaf that some member does not trust, or will not trust with `bundle`, as after a change that
- * was reverted late. Such a leaf is not overwritten: cert-manager would restore it. The members then keep their Secrets
- * until all of them trust the new leaves.
+ * Whether members can mount the spec's Secrets before those have their new certificates. They cannot if one of the
+ * Secrets already has a certificate that some member does not trust, or will not trust with `bundle`, as after a change
+ * that was reverted late. Overwriting it is no use, because cert-manager would restore it. The members then keep their
+ * Secrets until all of them trust the new certificates.
  */
 export async function canUsePlaceholders(observation: Observation, bundle: string) {
   const { cluster } = observation;
@@ -31,9 +31,9 @@ export async function canUsePlaceholders(observation: Observation, bundle: strin
 }
 
 /**
- * Copies each leaf that members serve now into the Secret that the spec names, as a placeholder. The pass that widens
- * the trust bundle then also makes the members mount the new Secrets, so the new leaves need no further restart.
- * Existing Secrets stay as they are.
+ * Copies each certificate that members currently serve into the Secret that the spec names, as a placeholder. The
+ * rolling restart that adds the new CA can then also mount the new Secrets, so the new certificates need no further
+ * restart. Existing Secrets are left unchanged.
  */
 export async function writePlaceholders(observation: Observation): Promise<void> {
   const { cluster } = observation;
@@ -50,17 +50,17 @@ export async function writePlaceholders(observation: Observation): Promise<void>
 }
 
 /**
- * Secrets that an update made for another source of certificates, before it was killed and the config was reverted or
- * changed: placeholders, and leaves that Pulumi's state does not have. Pulumi itself deletes the Secrets of the last
- * spec, and cert-manager's own. The copy of the old server certificate is among them, even while members serve it,
- * and so are the former Secrets of clients that a pause has kept.
+ * Secrets that an update created for another certificate source before it was killed and the config was reverted or
+ * changed: placeholders, and certificates that are not in Pulumi's state. Pulumi itself deletes the previous spec's
+ * Secrets and cert-manager's own. The result also includes the copy of the old server certificate, even while members
+ * serve it, and the clients' previous Secrets that a paused CA rotation has kept.
  */
 export async function unusedSecrets(
   { ports, spec }: KubeCluster,
   previous: EtcdSpec | undefined,
 ): Promise<CertificateSecret[]> {
   const { namespace } = spec;
-  // A user without these rights has never made such a Secret: a cluster without TLS does not need them.
+  // A user without these permissions, which a cluster without TLS does not need, cannot have created such a Secret.
   const rights = ["list", "delete"].map((verb) => ({ group: "", resource: "secrets", verb, namespace }));
   if ((await ports.kube.missingRights(rights)).length > 0) return [];
   const used = [spec, previous].flatMap((each) => ownCertificates(each?.tls)).map(({ secretName }) => secretName);
@@ -75,7 +75,7 @@ export async function unusedSecrets(
     const certificate = await ports.kube.get(CERT_MANAGER, "Certificate", namespace, name);
     return (certificate?.spec as { secretName?: string } | undefined)?.secretName !== secretName;
   };
-  // The copy comes last: after a kill, it still tells of the pause.
+  // List the held copy last, so that if the update is killed, it is still there as evidence of the pause.
   const unused = found.reverse().map(async ({ metadata: { name, annotations = {} } }) => {
     const certificateName = annotations[ISSUED_FOR] || annotations[MADE_FOR];
     if (used.includes(name) || certificateName === undefined) return [];

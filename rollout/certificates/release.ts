@@ -13,7 +13,7 @@ export interface CertificateSecret {
   namespace: string;
   secretName: string;
   certificateName: string;
-  /** Instance of the Pulumi resource that manages the Secret; absent in the state of earlier releases. */
+  /** The instance of the Pulumi resource that manages the Secret; absent in state written by older releases. */
   instance?: string;
 }
 
@@ -43,7 +43,10 @@ export async function releaseSecret(
   await ports.kube.delete("v1", "Secret", namespace, secretName);
 }
 
-/** Clients move to the Secrets of another source during a pause, and must be able to start until then. Its end deletes these. */
+/**
+ * During a paused CA rotation, clients must be able to start until they have moved to the new source's Secrets. Ending
+ * the pause deletes the old ones.
+ */
 async function outlastsPause(ports: KubePorts, namespace: string, secret: KubeObject): Promise<boolean> {
   const name = secret.metadata.labels?.["app.kubernetes.io/instance"];
   if (name === undefined || !isForClient({ name }, madeFor(secret))) return false;
@@ -52,13 +55,13 @@ async function outlastsPause(ports: KubePorts, namespace: string, secret: KubeOb
   return (await podsMounting(ports, namespace, [secret.metadata.name])).length > 0;
 }
 
-/** Whether it is the name of the cluster's client certificate, or of one of `tls.clients`. */
+/** Whether `certificate` names the cluster's client certificate, or one in `tls.clients`. */
 export function isForClient({ name }: Pick<EtcdSpec, "name">, certificate = ""): boolean {
   return certificate.startsWith(`${name}-client-`);
 }
 
 /**
- * As `releaseSecret`, for a Secret that cert-manager writes. Pulumi deletes the Certificate first. If the Certificate
+ * Like `releaseSecret`, for a Secret that cert-manager writes. Pulumi deletes the Certificate first. If the Certificate
  * still exists, Pulumi has only replaced the resource that manages the Secret.
  */
 export async function releaseIssuedSecret(ports: KubePorts, secret: CertificateSecret) {
@@ -69,7 +72,7 @@ export async function releaseIssuedSecret(ports: KubePorts, secret: CertificateS
   await releaseSecret(ports, secret);
 }
 
-/** What an unfinished change of the CA has kept: the former Secrets of clients, and the copy of the server certificate. */
+/** Deletes what an unfinished CA rotation kept: the clients' previous Secrets, and the copy of the server certificate. */
 async function releaseHeldSecrets(ports: KubePorts, spec: Pick<EtcdSpec, "name" | "namespace">): Promise<void> {
   const { name, namespace } = spec;
   const held = await ports.kube.get("v1", "Secret", namespace, heldSecretName(spec));
@@ -95,15 +98,15 @@ export async function releaseTrustBundle(
   const name = trustBundleName(spec);
   if (await belongsToOtherInstance(ports, { kind: "ConfigMap", namespace, name }, instance)) return;
   await untilUnmounted(ports, namespace, `ConfigMap ${name}`, ({ configMaps }) => configMaps.includes(name));
-  // The cluster may be destroyed in the middle of a change of its CA.
+  // The cluster may be destroyed in the middle of a CA rotation.
   await releaseHeldSecrets(ports, spec);
   await ports.kube.delete("v1", "ConfigMap", namespace, name);
   await ports.kube.delete("v1", "ConfigMap", namespace, bundleCopyName(spec));
 }
 
 /**
- * Waits until no member mounts the object. The members of a deleted workload disappear within seconds; other members
- * could not start again without the object. Other pods that mount it are only reported, because nobody updates its
+ * Waits until no member mounts the object. The members of a deleted workload disappear within seconds; any other member
+ * could not start again without the object. Other pods that mount it only cause a warning, because nobody updates its
  * content any more. Finished pods do not need it.
  */
 async function untilUnmounted(

@@ -7,8 +7,8 @@ import { certificatesOf } from "../x509";
 import { podsMounting } from "./release";
 
 /**
- * Waits until every member serves the leaf of its Secret on every TLS port. This needs no restart: etcd reads leaf and
- * key again for every handshake. Only the kubelet must bring the new content to the pod.
+ * Waits until every member serves the certificate from its Secret on every TLS port. This needs no restart: etcd
+ * rereads the certificate and key for every handshake, so the kubelet only has to update the pod's files.
  */
 export async function awaitServing(cluster: Cluster): Promise<void> {
   let refreshed = false;
@@ -33,8 +33,9 @@ export async function refreshMounts({ platform, ports, spec }: Cluster, pods: Pi
 }
 
 /**
- * The same for the pods of applications that mount a certificate of `tls.clients`: members may serve or demand another CA
- * within seconds, and the kubelet would take up to two minutes. A policy may forbid it, which must not stop the update.
+ * Like `refreshMounts`, for application pods that mount a `tls.clients` certificate. Members may serve or require a new
+ * CA within seconds, while the kubelet would take up to two minutes. A policy may forbid the refresh, which must not
+ * stop the update.
  */
 export async function refreshApplications(cluster: Cluster): Promise<void> {
   if (!isOnKubernetes(cluster)) return;
@@ -54,7 +55,7 @@ export async function refreshApplications(cluster: Cluster): Promise<void> {
   }
 }
 
-/** One line for each port on which a member does not serve the leaf of the Secret that it mounts. */
+/** One line for each port on which a member does not serve the certificate from the Secret that it mounts. */
 export async function notServing(cluster: Cluster): Promise<string[]> {
   const [server, peer, pods] = await Promise.all([leafOf(cluster, "server"), leafOf(cluster, "peer"), cluster.pods()]);
   const wanted = (
@@ -88,8 +89,8 @@ async function leafOf(cluster: Cluster, alias: Alias, pod?: LivePod): Promise<Se
 }
 
 /**
- * The credentials that are shown to each port. With TLS 1.3, a member sends its leaf to everybody. A member with at
- * most TLS 1.2 aborts the handshake if it gets no certificate, or one that it does not accept. If there are no
+ * The credentials to present on each port. With TLS 1.3, a member sends its certificate to everybody. A member limited
+ * to TLS 1.2 aborts the handshake if it gets no certificate, or one that it does not accept. If there are no
  * credentials, the connection is anonymous.
  */
 async function credentialsFor(
@@ -97,7 +98,7 @@ async function credentialsFor(
   peer: SecretMaterial | undefined,
 ): Promise<Record<Port["alias"], ClientCredentials | undefined>> {
   const client = await cluster.loadCredentials().catch(tolerate("no-answer"));
-  // Peers may be admitted by name (`peer-cert-allowed-cn`), and the client certificate does not have that name.
+  // Peers may be restricted by name (`peer-cert-allowed-cn`), and the client certificate does not have that name.
   const shown = client && peer && { ...client, certificate: peer.certificate, key: peer.key };
   return { server: client, peer: shown ?? client };
 }

@@ -3,7 +3,7 @@ import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import { FatalError, type KubeCluster } from "../cluster";
 import { type KubePorts, type LiveIssuer, tolerate } from "../ports";
 
-/** cert-manager's annotation of its Secrets and CertificateRequests: the name of the Certificate. */
+/** The annotation in which cert-manager names the Certificate on its Secrets and CertificateRequests. */
 export const ISSUED_FOR = "cert-manager.io/certificate-name";
 
 export const NOT_STARTED = "cert-manager has not started to issue it (is it running?)";
@@ -53,13 +53,13 @@ export function failureMark({ status }: CertificateObject): string {
   return `${status?.lastFailureTime ?? ""} ${status?.failedIssuanceAttempts ?? ""}`;
 }
 
-/** Mark of a Certificate that has never failed. */
+/** The `failureMark` of a Certificate that has never failed. */
 export const NO_FAILURE = failureMark({} as CertificateObject);
 
 /**
- * Throws `FatalError` if the awaited attempt to issue the certificate was denied or has failed: cert-manager tries
- * again only after an hour or more. `before`: mark of the failure that existed when the wait began. `probeOf`: the
- * certificate that a throwaway one stands for.
+ * Throws `FatalError` if the awaited attempt to issue the certificate was denied or has failed, because cert-manager
+ * retries only after an hour or more. `before` is the `failureMark` from when the wait began. `probeOf` is the
+ * certificate that a test certificate stands in for.
  */
 export function throwIfFailed(
   { spec }: KubeCluster,
@@ -69,7 +69,7 @@ export function throwIfFailed(
 ): void {
   if (!hasFailed(object) || failureMark(object) === before) return;
   const { namespace = "", name } = object.metadata;
-  // The condition quotes the issuer already. Nobody retries a probe.
+  // The condition already quotes the issuer. A probe is never retried, so omit the retry time.
   const why = probeOf ? refusalOf(condition(object, "Issuing")!) : notIssued(object)!;
   const ref = probeOf?.issuerRef;
   const trial = ref
@@ -89,7 +89,7 @@ export function namesAdvice(spec: EtcdSpec): string {
     : `set etcd:tls.qualifiedNamesOnly to true, which asks only for ${below}`;
 }
 
-/** In one line, and without the preamble of cert-manager's issuing controller. */
+/** The failure message on one line, without the preamble from cert-manager's issuing controller. */
 function refusalOf({ message, reason = "" }: CertificateCondition): string {
   const words = (message ?? reason).replace("The certificate request has failed to complete and will be retried: ", "");
   return `could not be issued: ${oneLine(words)}`;
@@ -125,7 +125,7 @@ export function notIssued({ status, metadata }: CertificateObject): string | und
 
 /**
  * Adds the explanation from the newest CertificateRequest to `reason`, such as a denied or failed request or a missing
- * issuer. `after`: the revision that is being replaced; requests up to this revision are finished and explain nothing.
+ * issuer. `after` is the revision being replaced; requests up to that revision are finished and explain nothing.
  */
 export async function explain(
   ports: KubePorts,
@@ -178,7 +178,7 @@ interface RequestedIssuer {
   group?: string;
 }
 
-/** After each failure, cert-manager doubles its pause, from 1 to 32 hours. */
+/** After each failure, cert-manager doubles its backoff, from 1 hour up to 32. */
 function nextRetry(failedAt: string | undefined, attempts = 1): string {
   if (!failedAt) return "";
   const pause = Math.min(2 ** Math.max(attempts - 1, 0), 32) * 3_600_000;

@@ -1,30 +1,30 @@
 import type { Cluster } from "../cluster";
 import type { LivePod } from "../ports";
 
-/** A new pod has a new address, and DNS caches keep the old one for so long: the usual TTL, and the start of the pod. */
+/** A new pod has a new address. DNS caches may return the old one for this long: the usual TTL plus pod startup. */
 export const CACHED_MS = 35_000;
 
 type Aged = Pick<LivePod, "createdAt" | "ordinal" | "ready">;
 
-/** Who takes over the leadership: the ready member that has had its address longest, and so is the first that all can dial. */
+/** Picks the next leader: the ready member that has had its address the longest, and so is the first that all can dial. */
 export function pickSuccessor<M extends Aged>(candidates: M[]): M | undefined {
   const since = ({ createdAt = Number.MAX_SAFE_INTEGER }: M): number => createdAt;
   return candidates.filter(({ ready }) => ready).sort((a, b) => since(a) - since(b) || a.ordinal - b.ordinal)[0];
 }
 
-/** For plans: the age of a pod that is created after these. */
+/** For planning: a creation time later than that of all these pods. */
 export function createdAfter(pods: Pick<LivePod, "createdAt">[]): Pick<LivePod, "createdAt"> {
   const times = pods.flatMap(({ createdAt }) => createdAt ?? []);
   return times.length > 0 ? { createdAt: Math.max(...times) + 1 } : {};
 }
 
-/** For how long a DNS cache may still have a former address of one of these members. */
+/** How much longer a DNS cache may hold an old address for any of these members. */
 export function cachedForMs({ ports }: Cluster, pods: LivePod[]): number {
   const newest = Math.max(0, ...pods.flatMap(({ createdAt }) => createdAt ?? []));
   return Math.max(0, Math.min(CACHED_MS, newest + CACHED_MS - ports.clock.now()));
 }
 
-/** Lets time pass, and keeps the Lease. */
+/** Sleeps for `ms` while keeping the Lease alive. */
 export async function waitOut(cluster: Cluster, ms: number): Promise<void> {
   const { clock } = cluster.ports;
   const end = clock.monotonic() + ms;
@@ -35,7 +35,7 @@ export async function waitOut(cluster: Cluster, ms: number): Promise<void> {
   await clock.sleep(Math.max(0, end - clock.monotonic()));
 }
 
-/** For when no member can tell whether the pods' names lead to them. */
+/** Waits for DNS caches to expire, for when no member can tell whether the pods' names resolve correctly. */
 export async function awaitCaches(cluster: Cluster): Promise<void> {
   const ms = cachedForMs(cluster, await cluster.despiteOutage(() => cluster.pods()));
   if (ms === 0) return;

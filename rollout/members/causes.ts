@@ -3,11 +3,11 @@ import { type Cluster, managersOf } from "../cluster";
 import { withAdvice } from "../data";
 import type { LivePod, LiveWorkload, StartFailure } from "../ports";
 
-/** A line for each reason why these pods are not ready, with all members that share it. Proven failures come first. */
+/** One line per reason why these pods are not ready, naming all members that share it. Definite failures come first. */
 export function causeLines(cluster: Cluster, pods: LivePod[]): string[] {
   const groups = new Map<string, LivePod[]>();
   for (const pod of [...pods].sort((a, b) => Number(!a.failure) - Number(!b.failure))) {
-    // The kubelet has other words for an image during a pull than between two.
+    // The kubelet words an image failure differently during a pull and between pulls, so group by revision.
     const key = pod.failure?.kind === "image" ? pod.revision : withAdvice(cluster, pod);
     groups.set(key, [...(groups.get(key) ?? []), pod]);
   }
@@ -30,7 +30,7 @@ const REMEDIES: Record<StartFailure["kind"], string> = {
 const UNWRITABLE =
   "The volume belongs to another user. Choose an etcd:storage.class whose volumes honor fsGroup, or correct fsGroup in etcd:pod.securityContext";
 
-/** Which keys can end a failure, as an imperative sentence. */
+/** Which config keys can fix a failure, as an imperative sentence. */
 export function remedyFor({ spec }: Cluster, { kind, isSidecar, cause }: StartFailure): string {
   if (spec.hosts)
     return "If the config is the cause, correct etcd:binary, etcd:settings, etcd:extraArgs or etcd:extraEnv";
@@ -40,7 +40,7 @@ export function remedyFor({ spec }: Cluster, { kind, isSidecar, cause }: StartFa
     : REMEDIES[kind];
 }
 
-/** The same for the failure that tells most, and a word on tools that have edited the containers. */
+/** `remedyFor` the most informative failure, plus a note on any tools that have edited the containers. */
 export function remedyAmong(cluster: Cluster, failures: StartFailure[], { kind, object }: LiveWorkload): string {
   const remedy = remedyFor(cluster, failures.find((each) => each.kind !== "crash") ?? failures[0]!);
   const editors = managersOf(object)

@@ -4,28 +4,28 @@ import { type ClusterHealth, readHealth } from "./health";
 import { missingLinksWithout } from "./links";
 import { stalledRenewalsWithout } from "./renewals";
 
-/** A healthy verdict holds for this time. Registrations and a blocked eviction can take longer; it is then asked again. */
+/** How long a healthy verdict stays valid. Registrations and blocked evictions can take longer, and then check again. */
 const HOLDS_MS = 2000;
 
-/** Asks the members. `exempt`: a member that need not be healthy, because the step is about it. */
+/** Queries the members. `exempt` is a member that need not be healthy, because the step acts on it. */
 export type HealthReader = (exempt?: string) => Promise<ClusterHealth>;
 
-/** Why the others cannot do without a member now. */
+/** Returns why the other members cannot do without this one right now, if there is a reason. */
 type StopCheck = (cluster: Cluster, verdict: ClusterHealth, name: string) => Promise<string | undefined>;
 
 interface HealthyMoment {
   verdict: ClusterHealth;
   exempt: string | undefined;
   at: number;
-  /** For which member each check has found nothing. */
+  /** The member for which each check has passed. */
   passed: Map<StopCheck, string>;
 }
 
-/** The health check before a change. Its methods return a healthy verdict, or what there is to wait for. */
+/** The health check that precedes a change. Its methods return a healthy verdict, or the reason to wait. */
 export class HealthCheck {
   private last: HealthyMoment | undefined;
 
-  /** `read`: for an operation that tolerates an alarm, or members that are down. */
+  /** Pass `read` for an operation that tolerates an alarm, or members that are down. */
   constructor(
     readonly cluster: Cluster,
     private readonly read: HealthReader = (exempt) => readHealth(cluster, exempt),
@@ -37,12 +37,12 @@ export class HealthCheck {
     return this.keep(await this.read(exempt), exempt);
   }
 
-  /** Before a running member stops or pauses: the others must reach each other, and take over the leases of its clients. */
+  /** Use before a running member stops or pauses: the others must reach each other and take over its clients' leases. */
   askWithout(name: string, exempt?: string): Promise<ClusterHealth | string> {
     return this.askAbout(name, exempt, [missingLinksWithout, stalledRenewalsWithout]);
   }
 
-  /** Only whether they reach each other. */
+  /** Like `askWithout`, but checks only that the other members reach each other. */
   askLinksWithout(name: string): Promise<ClusterHealth | string> {
     return this.askAbout(name, undefined, [missingLinksWithout]);
   }
@@ -62,13 +62,13 @@ export class HealthCheck {
     return found ?? verdict;
   }
 
-  /** Takes a verdict that the caller has just got. */
+  /** Caches a verdict that the caller has just obtained. */
   keep(verdict: ClusterHealth, exempt?: string): ClusterHealth | string {
     this.last = verdict.isHealthy ? { verdict, exempt, at: this.now(), passed: new Map() } : undefined;
     return verdict.isHealthy ? verdict : verdict.reasons.join("; ");
   }
 
-  /** To be called when the members change. */
+  /** Call this when the members change. */
   forget(): void {
     this.last = undefined;
   }
@@ -97,7 +97,7 @@ export function mayVote({ running, ready, terminating }: LivePod): boolean {
   return (running || ready) && !terminating;
 }
 
-/** The health check of etcd alone: every member that runs is asked, whatever its sidecars do. */
+/** A health check of etcd alone: it queries every running member, whatever the state of its sidecars. */
 export function votingHealth(cluster: Cluster): HealthCheck {
   return new HealthCheck(cluster, async (exempt) => {
     const [workload, pods] = await Promise.all([cluster.workload(), cluster.pods()]);

@@ -13,17 +13,17 @@ export interface ClusterHealth {
   isHealthy: boolean;
   /** Why the cluster is not healthy, one line for each reason, with the member's name. */
   reasons: string[];
-  /** The alarms among them, each with one line. */
+  /** The alarms among those reasons. Each has one line in `reasons`. */
   alarms?: string[];
   members: Member[];
   /** Name of the leader. */
   leader?: string;
   leaderId?: string;
-  /** The voters that follow this leader, and the leader itself, as far as they were asked. */
+  /** The leader and the voters that follow it, limited to those that were queried. */
   voters?: Voter[];
-  /** Whether the alarm CORRUPT is raised, which lasts until somebody acts. */
+  /** Whether the CORRUPT alarm is raised, which lasts until somebody intervenes. */
   isCorrupt?: boolean;
-  /** What it is based on, so that callers need not read it again. A healthy verdict has it. */
+  /** The objects behind this verdict, so that callers need not read them again. Always set on a healthy verdict. */
   seen?: { workload: LiveWorkload; pods: LivePod[] };
 }
 
@@ -31,7 +31,7 @@ interface Question {
   exempt: string | undefined;
   tolerated: string[];
   removed: string[];
-  /** The member list, if the caller has asked for it. */
+  /** The member list, if the caller has already requested it. */
   listed: Promise<Member[]> | undefined;
 }
 
@@ -39,14 +39,15 @@ interface Question {
 export const NO_SPACE = "NOSPACE";
 
 /**
- * The checks that must succeed before the next member is restarted. The controller has seen the newest template, and
- * every member except `exempt` is Ready. Each voter is asked through its own client port: all agree on leader and term,
- * report no alarm, and have applied the entries that the leader had at the first question.
+ * The checks that must pass before the next member restarts. The controller must have seen the newest template, and
+ * every member except `exempt` must be Ready. Each voter is queried on its own client port: all must agree on leader
+ * and term, report no alarm, and have applied the entries that the leader had at the first query.
  *
- * Ready pods are not sufficient: a Ready member may serve no requests for some seconds.
+ * Ready pods are not enough: a Ready member may serve no requests for several seconds.
  *
- * `tolerated`: alarms that do not count. `removed`: names of further pods that need not be Ready, because they
- * are no members, and of further members that leave. `seen`: the caller's observation, to judge that same moment.
+ * `tolerated` lists alarms to ignore. `removed` names additional pods that need not be Ready because they are not
+ * members, and additional members that are leaving. `seen` is the caller's observation, so that the verdict describes
+ * the same moment.
  */
 export async function readHealth(
   cluster: Cluster,
@@ -82,7 +83,7 @@ async function checkMembers(cluster: Cluster, pods: LivePod[], question: Questio
   }
 }
 
-/** What an alarm means, and how to end it. etcd never ends an alarm by itself. */
+/** What each alarm means, and how to clear it. etcd never clears an alarm by itself. */
 const ALARMS: Record<string, string> = {
   NOSPACE:
     " (no write is accepted: a new value of etcd:maintenance.defragment frees space and disarms the alarm, and so does a larger etcd:settings.quota)",
@@ -119,9 +120,9 @@ async function checkVoters(
 ): Promise<ClusterHealth> {
   const reachable = pods.filter((pod) => pod.name !== exempt);
   const old = await cluster.oldPods();
-  // If the cluster has one member and that is exempt, there is nobody to ask.
+  // If the only member is exempt, there is nobody to query.
   if (reachable.length + old.length === 0) return { isHealthy: true, reasons: [], members: [] };
-  // The three questions share one round trip. An answer that turns out not to matter is not awaited.
+  // Send the three queries in parallel. A response that turns out not to matter is never awaited.
   const statuses = new Map([...old, ...reachable].map((pod) => [pod, early(cluster.status(pod))]));
   const alarms = early(cluster.alarms(reachable));
   const members = await (listed ?? cluster.members(reachable));
@@ -130,7 +131,7 @@ async function checkVoters(
     voter,
     pod: podOf(cluster, voter, pods) ?? old.find(({ name }) => name === voter.name),
   }));
-  // A member that leaves needs no pod, and none is on its way for one whose machine is new.
+  // A departing member needs no pod, and nothing will start one for a member whose machine is new.
   const leaves = (voter: Member) =>
     removed.includes(voter.name) ||
     (voter.name === exempt && (!cluster.platform.recreatesMembers || ordinalOf(cluster.spec, voter) === undefined));

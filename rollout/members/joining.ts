@@ -8,8 +8,8 @@ import { type Members, memberAt } from "./read";
 import { tryStop } from "./stop";
 
 /**
- * Registers a new member without a vote. It will start on the template that the workload has now, also in the middle of a change
- * of TLS. Returns what there is to wait for; undefined if it is registered.
+ * Adds a new member as a learner. It will start on the workload's current template, even in the middle of a TLS change.
+ * Returns the reason to wait, or undefined once the learner is added.
  */
 export async function addLearner(health: HealthCheck, ordinal: number, found: Members): Promise<string | undefined> {
   const { cluster } = health;
@@ -29,7 +29,7 @@ export async function addLearner(health: HealthCheck, ordinal: number, found: Me
   return undefined;
 }
 
-/** Lets the process of a new member join the cluster. Returns why it has not joined yet. */
+/** Allows a new member's process to join the cluster. Returns why it has not joined yet. */
 export async function letJoin(
   cluster: KubeCluster,
   ordinal: number,
@@ -37,7 +37,7 @@ export async function letJoin(
 ): Promise<string> {
   const isAdmitted = await admitMember(cluster, ordinal, members);
   const pod = pods.find((each) => each.ordinal === ordinal);
-  // A pod that was there before could not join, and Kubernetes would wait for minutes before the next attempt.
+  // Restart an existing pod: it has failed to join, and Kubernetes would back off for minutes before retrying.
   return (pod && isAdmitted && (await tryStop(cluster, { reason: "learner", pod }))) || notJoined(pod);
 }
 
@@ -45,7 +45,7 @@ export function notJoined(pod: LivePod | undefined): string {
   return `its process has not joined the cluster yet${pod?.trouble ? ` (${pod.trouble})` : ""}`;
 }
 
-/** Gives a vote to a learner that has caught up. Returns what there is to wait for; undefined if it votes. */
+/** Promotes a learner that has caught up. Returns the reason to wait, or undefined once it is a voter. */
 export async function promote(health: HealthCheck, ordinal: number, found: Members): Promise<string | undefined> {
   const { cluster } = health;
   const problem = (await health.problem()) ?? (await lagOf(cluster, ordinal, found));
@@ -70,10 +70,10 @@ async function lagOf(
   const leader = [...pods, ...(await cluster.oldPods())].find((pod) => pod.name === name);
   if (!learner || !leader)
     return `${learner ? "the leader" : memberName(cluster.spec, ordinal)} has no ${cluster.platform.words.pod}`;
-  // A learner gives no tokens, and without one it does not answer. Then only etcd's own check counts.
+  // A learner issues no auth tokens and does not answer without one, so rely on etcd's own check at promotion.
   if (cluster.signsIn) return learner.exit ? withAdvice(cluster, learner) : undefined;
   const { raftIndex } = await cluster.status(leader);
-  // Its pod is not Ready before its promotion.
+  // Query the learner directly: its pod is not Ready until it is promoted.
   const answer = await cluster.status(learner).catch((error: unknown) => expected(error, "no-answer").message);
   if (typeof answer === "string") return withAdvice(cluster, learner, answer);
   const { appliedIndex } = answer;

@@ -4,35 +4,35 @@ import { ANY_FAILURE, type LivePod, type PublicStatus, tolerate } from "../ports
 import { mayVote } from "./health-check";
 
 /*
- * Members that run, but have no leader. They are asked on their metrics port, which needs no certificate and no login: neither
- * the member list nor a login works without a quorum.
+ * Detects members that are running but have no leader. They are queried on their metrics port, which needs no
+ * certificate and no login. Neither the member list nor a login works without a quorum.
  */
 
-/** Noticing that the leader is gone, and each of two split votes, takes up to two election timeouts. */
+/** Allows up to two election timeouts each for noticing that the leader is gone, and for two split votes. */
 const TIMEOUTS_PER_ELECTION = 6;
 const SHORTEST_WATCH_MS = 6000;
 
-/** What the members say of their leader at one moment. */
+/** What the members report about their leader at one moment. */
 export interface LeaderReport {
-  /** Those that have no leader now. */
+  /** Members that have no leader now. */
   leaderless: LivePod[];
-  /** Those among them that have had none for longer than an election takes. */
+  /** The leaderless members that have had no leader for longer than an election takes. */
   cutOff: LivePod[];
-  /** Those that may vote, and do not tell. */
+  /** Members that may be voting, but do not answer. */
   silent: LivePod[];
   /** Whether any member has a leader. A leader steps down within an election timeout if it has no quorum. */
   hasLeader: boolean;
   voters: number;
 }
 
-/** Tells a member that is cut off from one that takes part in an election. */
+/** Distinguishes a member that is cut off from one that is taking part in an election. */
 export class LeaderWatch {
-  /** By name: when the member was first seen without a leader. */
+  /** When each member was first seen without a leader, by name. */
   private readonly first = new Map<string, { uid: string; applied: number; at: number }>();
 
   constructor(private readonly cluster: Cluster) {}
 
-  /** For how long a member must be seen without a leader, in milliseconds. */
+  /** How long a member must be seen without a leader to count as cut off, in milliseconds. */
   get watchMs(): number {
     return Math.max(SHORTEST_WATCH_MS, TIMEOUTS_PER_ELECTION * electionTimes(this.cluster.spec).election);
   }
@@ -42,7 +42,7 @@ export class LeaderWatch {
     const [own, old] = await Promise.all([cluster.pods(), cluster.oldPods()]);
     const pods = [...own, ...old];
     const askedAt = cluster.ports.clock.monotonic();
-    // The status of a pod lags behind its process, so all are asked.
+    // A pod's status lags behind its process, so query every pod.
     const answers = await Promise.all(pods.map((pod) => cluster.publicStatus(pod).catch(tolerate("no-answer"))));
     const having = (hasLeader: boolean | undefined): LivePod[] =>
       pods.filter((_, index) => answers[index]?.hasLeader === hasLeader);
@@ -55,7 +55,7 @@ export class LeaderWatch {
     };
   }
 
-  /** Every new leader commits an entry. So a member that has applied none between two looks has followed nobody in between. */
+  /** Every new leader commits an entry, so a member that applied none between two reads had no leader in between. */
   private leaderlessSince({ name, uid }: LivePod, publicStatus: PublicStatus | undefined): number {
     if (publicStatus?.hasLeader !== false || publicStatus.activity) {
       this.first.delete(name);
@@ -69,7 +69,7 @@ export class LeaderWatch {
   }
 }
 
-/** Whether the members that do not answer could be a quorum that nobody else sees. */
+/** Whether the members that do not answer could form a quorum that nobody else sees. */
 export function mayHideQuorum({ hasLeader, silent, voters }: LeaderReport): boolean {
   return !hasLeader && 2 * silent.length > voters;
 }
@@ -79,7 +79,7 @@ export function isSplit({ hasLeader, leaderless, silent, voters }: LeaderReport)
   return leaderless.length > 0 && (hasLeader || 2 * (leaderless.length + silent.length) > voters);
 }
 
-/** What to do about members that cannot reach each other; undefined if that is not what they show. */
+/** Advice for members that cannot reach each other; undefined if the symptoms do not match. */
 export async function splitAdvice(cluster: Cluster): Promise<string | undefined> {
   if (!(await cluster.pods()).some(({ running, ready }) => running && !ready)) return undefined;
   const report = await new LeaderWatch(cluster).look();
@@ -94,7 +94,7 @@ export async function splitAdvice(cluster: Cluster): Promise<string | undefined>
 
 const advised = new WeakSet<Error>();
 
-/** Adds that advice to the error of a wait, once. */
+/** Appends `splitAdvice` to a timeout error, at most once. */
 export async function withSplitAdvice(cluster: Cluster, error: unknown): Promise<unknown> {
   if (!(error instanceof DeadlineError) || advised.has(error)) return error;
   advised.add(error);

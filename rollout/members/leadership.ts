@@ -8,17 +8,17 @@ import { allReport, awaitDialled, missingLinksOf, reportsPeers } from "./links";
 import { cannotDial, notForwarding } from "./renewals";
 import { failedDials, register } from "./url-trial";
 
-/** MoveLeader succeeds quickly or never. Proposals wait for at most this time. */
+/** MoveLeader succeeds quickly or not at all. This is the longest that proposals have to wait. */
 const DEADLINE_MS = 4000;
 
-/** Once DNS has an address, members have dialled it within this time. */
+/** Members dial a new address within this time after DNS has it. */
 const REDIAL_MS = 4000;
 
 /**
- * Hands the leadership to a voter that every other one can dial. A proposal in flight may be dropped.
+ * Transfers leadership to a voter that every other voter can dial. A proposal in flight may be dropped.
  *
- * @param pod The leader's, if the health check does not ask it.
- * @returns What there is to wait for; undefined if the member does not lead any more.
+ * @param pod The leader's pod, if the health check does not query it.
+ * @returns The reason to wait, or undefined once the member is not the leader.
  */
 export async function moveLeader(
   health: HealthCheck,
@@ -33,7 +33,7 @@ export async function moveLeader(
     const stalled = await handOver(cluster, handover, journal);
     if (stalled.length === 0) return undefined;
     const reason = `${step.member} has taken the leadership back: ${cannotDial(stalled, step.successor)}`;
-    // Each handover may drop writes.
+    // Give up after two attempts, because each transfer may drop writes.
     if (attempt === 2) throw new FatalError("ETCD_QUORUM_AT_RISK", reason);
     cluster.ports.report.progress?.(reason);
     await waitOut(cluster, CACHED_MS);
@@ -41,8 +41,8 @@ export async function moveLeader(
 }
 
 /**
- * The handover alone. That is enough for a leader that stops right afterwards because it cannot dial its peers, if the heir can
- * dial all of them.
+ * Transfers leadership without checking connections. That is enough for a leader that is about to stop because it
+ * cannot dial its peers, provided that its successor can dial all of them.
  */
 export async function moveLeaderWithoutDials(
   cluster: Cluster,
@@ -57,11 +57,11 @@ export async function moveLeaderWithoutDials(
 interface Handover {
   from: Voter;
   to: Voter;
-  /** Those that will follow, with the present leader. */
+  /** The members that will be followers, including the current leader. */
   followers: Voter[];
 }
 
-/** Waits until the next leader can take over. Otherwise the result is that of `moveLeader`. */
+/** Returns the handover once the successor can take over. Any other result means the same as for `moveLeader`. */
 async function prepare(
   health: HealthCheck,
   { member, successor }: { member: string; successor: string },
@@ -94,11 +94,11 @@ async function missingDials(
   const meanwhile = (): Promise<unknown> => Promise.all([health.ask(), cluster.platform.keepAlive()]);
   const diallers = followers.filter(reportsPeers);
   const { peerUrls } = members.find(({ id }) => id === to.id)!;
-  // A Service has no old address, so time would not change what the members report.
+  // A Service's address does not change, so waiting would not change what the members report.
   const mayReport = !hasPeerService(cluster.spec, to.pod.ordinal, peerUrls) || (await allReport(cluster, diallers, to));
   if (mayReport && (await awaitDialled(cluster, diallers, to, cachedForMs(cluster, [to.pod]) + REDIAL_MS, meanwhile)))
     return undefined;
-  // A late failure of a dial can leave a connected peer inactive for good.
+  // Test with new dials, because a dial that fails late can leave a connected peer marked inactive forever.
   const failed = await failedDials(
     cluster,
     diallers,
@@ -109,8 +109,8 @@ async function missingDials(
 }
 
 /**
- * An earlier dial does not prove the next one, which may ask another DNS server. If that fails, the former leader takes over
- * again, which gives every lease its full time. Returns those that could not dial.
+ * One successful dial does not guarantee the next, which may use another DNS server. If that one fails, the previous
+ * leader takes over again, which resets every lease to its full TTL. Returns the members that could not dial.
  */
 async function handOver(cluster: Cluster, { from, to, followers }: Handover, journal: Journal): Promise<string[]> {
   const move = (leader: Voter, successor: Voter): Promise<void> =>

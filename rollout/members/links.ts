@@ -6,8 +6,8 @@ import { awaitCaches } from "./ages";
 import type { ClusterHealth, Voter } from "./health";
 
 /**
- * Agreeing on a leader proves only the connections to that leader. Two followers that were restarted shortly after each other
- * have none until DNS caches forget the old address of one of them.
+ * Agreement on a leader only proves the connections to that leader. Two followers that restarted shortly after each
+ * other have no connection until DNS caches drop the old address of one of them.
  */
 function followers({ voters = [], leaderId }: ClusterHealth): Voter[] {
   return voters.filter(({ id }) => id !== leaderId);
@@ -21,13 +21,13 @@ function pairsOf(voters: Voter[]): Pair[] {
 
 const has = (pair: Pair, name: string): boolean => pair.some(({ pod }) => pod.name === name);
 
-/** Which voters this one is not connected to; undefined if there are none. */
+/** Describes the voters that this one is not connected to; undefined if there are none. */
 export function missingLinksOf(cluster: Cluster, verdict: ClusterHealth, name: string): Promise<string | undefined> {
   const pairs = pairsOf(followers(verdict)).filter((pair) => has(pair, name));
   return missingLinks(cluster, pairs);
 }
 
-/** Which of the other voters are not connected to each other; undefined if all are. */
+/** Describes which of the other voters are not connected to each other; undefined if all are. */
 export function missingLinksWithout(
   cluster: Cluster,
   verdict: ClusterHealth,
@@ -37,16 +37,17 @@ export function missingLinksWithout(
   return missingLinks(cluster, pairs);
 }
 
-/** A member that somebody else has set up may have no port for metrics. */
+/** A member that somebody else set up may have no metrics port. */
 export function reportsPeers({ pod }: Voter): boolean {
   return (pod.annotations[TEMPLATE_HASH] ?? FOREIGN_TEMPLATE) !== FOREIGN_TEMPLATE;
 }
 
 /**
- * Messages flow both ways if either member can dial the other, and then only that one reports the connection.
+ * Messages flow both ways if either member can dial the other, and then only the dialling member reports the
+ * connection.
  *
- * A report is no proof: before 3.5.37, 3.6.18 and 3.7.5, etcd reports a connection that drops packets until TCP gives it up. So
- * this can only add a reason to wait to those of the health check.
+ * A report is not proof: before 3.5.37, 3.6.18 and 3.7.5, etcd keeps reporting a connection that drops packets until
+ * TCP times out. So this can only add a reason to wait on top of the health check.
  */
 async function missingLinks(cluster: Cluster, pairs: Pair[]): Promise<string | undefined> {
   const asked = [...new Set(pairs.flat())].filter(reportsPeers);
@@ -71,17 +72,17 @@ async function missingLinks(cluster: Cluster, pairs: Pair[]): Promise<string | u
 /** Twice the longest usual TTL. A link that works in one direction only must not prevent the restart. */
 const RESOLVED_WITHIN_MS = 60_000;
 
-/** A peer that has dialled a member counts as active until the member's own dial has timed out. */
+/** A peer that has dialled a member counts as active there until the member's own dial times out. */
 function dialMs({ spec }: Cluster): number {
   return electionTimes(spec).election + 2000;
 }
 
-/** Whether each of these calls a member an active peer now. */
+/** Whether every dialler currently reports the member as an active peer. */
 export async function allReport(cluster: Cluster, diallers: Voter[], { id }: Voter): Promise<boolean> {
   return (await Promise.all(diallers.map(({ pod }) => cluster.peers(pod)))).every((ids) => ids.includes(id));
 }
 
-/** Waits until each of these has dialled a member. False if that is not seen in time. `meanwhile` must renew the Lease. */
+/** Waits until every dialler has dialled the member. Returns false on timeout. `meanwhile` must renew the Lease. */
 export function awaitDialled(
   cluster: Cluster,
   diallers: Voter[],
@@ -94,12 +95,12 @@ export function awaitDialled(
     return isReported ? undefined : "DNS may still have its old address";
   };
   const names = diallers.map((each) => each.pod.name).sort();
-  // A host has no old address at which a dial could hang.
+  // A host keeps its address, so no dial can be hanging on an old one.
   const holdMs = pod.createdAt === undefined ? 0 : dialMs(cluster);
   return awaitResolved(cluster, `${names.join(" and ")} to reach ${pod.name}`, problem, deadlineMs, holdMs);
 }
 
-/** With two voters, writes pause until the restarted one finds the other again. So it must resolve that before it stops. */
+/** With two voters, writes pause until the restarted one finds the other, so it must resolve that name before it stops. */
 export async function awaitPeerResolvable(
   cluster: Cluster,
   { voters = [] }: ClusterHealth,
@@ -111,8 +112,8 @@ export async function awaitPeerResolvable(
 }
 
 /**
- * Waits until each member is reached under its name. Its peers stand in for the clients, whose DNS caches cannot be asked.
- * A member that is still starting is awaited. One that cannot start is left to the health check.
+ * Waits until every member is reachable by name. Its peers stand in for the clients, whose DNS caches cannot be
+ * queried. Waits for a member that is still starting, but leaves one that cannot start to the health check.
  */
 export async function awaitNames(cluster: Cluster): Promise<void> {
   await awaitResolved(cluster, "clients to be able to reach every member", async () => {
@@ -124,7 +125,7 @@ export async function awaitNames(cluster: Cluster): Promise<void> {
     const hidden = members.find(({ id, name }) => pods.some((pod) => pod.name === name) && !peers.flat().includes(id));
     return hidden && `DNS may still have the old address of ${hidden.name}`;
   });
-  // Peers that dial Services do not stand in for clients that name the pods.
+  // Peers that dial Services prove nothing about clients that use the pods' names.
   const { stablePeers, stableEndpoints } = cluster.spec.service ?? {};
   if (stablePeers && !stableEndpoints) await awaitCaches(cluster);
 }
@@ -140,7 +141,7 @@ async function awaitResolved(
   let since: number | undefined;
   const look = async (): Promise<{ done: true } | string> => {
     const [before, askedAt] = [since, clock.monotonic()];
-    // A look that fails also interrupts the time.
+    // Reset first, so that a check that throws also restarts the hold time.
     since = undefined;
     const found = await problem();
     if (found) return found;

@@ -9,14 +9,14 @@ import {
 } from "../cluster";
 import type { LivePod, LiveWorkload, Member } from "../ports";
 
-/** All members and pods at one moment, also those that are being added or have left. */
+/** All members and pods at one moment, including those that are being added or have left. */
 export interface Members {
   workload: LiveWorkload;
   pods: LivePod[];
   members: Member[];
   /** Name of the leader; absent if it is not known. */
   leader: string | undefined;
-  /** Present during the alarm CORRUPT. */
+  /** Set while the CORRUPT alarm is raised. */
   corruption?: Corruption;
 }
 

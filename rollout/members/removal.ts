@@ -4,17 +4,18 @@ import type { HealthCheck } from "./health-check";
 import { keepsQuorumWithout, stopMember } from "./stop";
 
 export interface Leaving extends Pick<Member, "id" | "name" | "isLearner"> {
-  /** Absent: it has none, or its machine does not answer. */
+  /** Absent if the member has no pod, or its machine does not answer. */
   pod: LivePod | undefined;
   /** Whether the cluster's Service sends clients to it. */
   isBehindService?: boolean;
 }
 
 /**
- * Removes a member from the cluster. A voter may be down, but all others must be healthy. A learner changes no majority.
+ * Removes a member from the cluster. A departing voter may be down, but all other voters must be healthy. Removing a
+ * learner does not affect the quorum.
  *
- * @param pods Those through which the call may go.
- * @returns What there is to wait for; undefined if it is removed.
+ * @param pods The pods through which the call may be sent.
+ * @returns The reason to wait, or undefined once the member is removed.
  */
 export async function removeMember(health: HealthCheck, member: Leaving, pods: LivePod[]): Promise<string | undefined> {
   const { cluster } = health;
@@ -39,8 +40,8 @@ async function prepare(health: HealthCheck, { id, name, pod, isBehindService }: 
 }
 
 /**
- * A removed member fails the requests of its clients until its process ends. A pod that is stopped leaves the Service first, and
- * then tells its clients to reconnect. A disruption budget that stays exhausted does not prevent the removal.
+ * A removed member fails its clients' requests until its process exits. So stop the pod first: it leaves the Service,
+ * and then tells its clients to reconnect. A disruption budget that stays exhausted does not prevent the removal.
  */
 async function drain(health: HealthCheck, pod: LivePod): Promise<"stopped" | "leads" | undefined> {
   const { cluster } = health;
@@ -66,8 +67,8 @@ async function untilStopped(health: HealthCheck, pod: LivePod): Promise<void> {
 }
 
 /**
- * etcd closes its client port first, then sends its plaintext and TLS clients away in turn, and only then closes its metrics port.
- * The pod's status tells that later, when its successor is about to start, and never if the node has failed.
+ * etcd closes its client port first, then disconnects its plaintext and TLS clients in turn, and closes its metrics
+ * port last. The pod's status shows this only when its replacement is about to start, and never if the node has failed.
  */
 async function mayHaveClients(cluster: Cluster, pod: LivePod): Promise<boolean> {
   if (await answers(cluster, pod)) return true;

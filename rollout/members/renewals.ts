@@ -3,11 +3,11 @@ import { tolerate } from "../ports";
 import type { ClusterHealth, Voter } from "./health";
 
 /*
- * The renewal of a lease does not go through raft. A follower dials the leader's peer URL for it, so the connection that
- * carries its writes proves nothing.
+ * Lease renewals do not go through raft. A follower forwards them by dialling the leader's peer URL, so a working raft
+ * connection proves nothing about them.
  */
 
-/** The names of those that cannot forward a renewal now. One that does not answer is left to the health check. */
+/** The names of followers that cannot forward a renewal now. Any that does not answer is left to the health check. */
 export async function notForwarding(cluster: Cluster, followers: Voter[]): Promise<string[]> {
   const ask = async ({ pod }: Voter): Promise<boolean> =>
     cluster.ports.etcd.forwards(await cluster.address(pod), CALL_DEADLINE_MS);
@@ -15,7 +15,7 @@ export async function notForwarding(cluster: Cluster, followers: Voter[]): Promi
   return followers.flatMap(({ pod }, index) => (answers[index] === false ? pod.name : [])).sort();
 }
 
-/** Why the clients of a member could lose their leases if they had to move to the others; undefined if they would not. */
+/** Why a member's clients could lose their leases if they moved to the other members; undefined if they would not. */
 export async function stalledRenewalsWithout(
   cluster: Cluster,
   { voters = [], leaderId, leader = "the leader" }: ClusterHealth,
@@ -24,7 +24,7 @@ export async function stalledRenewalsWithout(
   const staying = voters.filter(({ id, pod }) => id !== leaderId && pod.name !== name);
   const stalled = await notForwarding(cluster, staying);
   if (stalled.length === 0) return undefined;
-  // etcd dials without a pause for as long as it is asked.
+  // Slow the polling down, because etcd redials without a pause for as long as it is being queried.
   await cluster.ports.clock.sleep(1000);
   return cannotDial(stalled, leader);
 }

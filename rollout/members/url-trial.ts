@@ -4,17 +4,18 @@ import { waitOut } from "./ages";
 import type { Voter } from "./health";
 
 /*
- * When a member is registered, even under the URLs that it had, each peer begins to probe it afresh: with the first URL after
- * 4 s, and with the next one after 8 s. It adds the round trip to a metric every 5 s, and adds 0 until a probe has succeeded.
+ * When a member is registered, even under the URLs it already had, each peer starts probing it again: on the first URL
+ * after 4 s, and on the next one after 8 s. Every 5 s the peer adds the round-trip time to a metric, or 0 until a probe
+ * has succeeded.
  */
 const REPORT_MS = 5000;
 
 export interface Registration extends Voter {
-  /** Just before the call, by the monotonic clock. */
+  /** The monotonic time just before the call. */
   at: number;
 }
 
-/** Open connections stay as they are. `pods`: those through which the call may go. */
+/** Leaves open connections as they are. `pods` are the pods through which the call may be sent. */
 export async function register(cluster: Cluster, pods: LivePod[], voter: Voter, urls: string[]): Promise<Registration> {
   const at = cluster.ports.clock.monotonic();
   await cluster.setPeerUrls(pods, voter.id, urls);
@@ -27,8 +28,8 @@ export interface Dial {
 }
 
 /**
- * Right after registrations: who has not reached whom under the first URL, with all of etcd's checks of a peer.
- * `orSecond`: the second URL counts, too. Its probe is late if that of the first has timed out.
+ * Call this right after `register`. Returns the dials that did not reach a member at its first URL and pass all of
+ * etcd's peer checks. With `orSecond` the second URL counts too; its probe comes late if the first probe timed out.
  */
 export async function failedDials(
   cluster: Cluster,
@@ -44,7 +45,7 @@ export async function failedDials(
     ]);
     return ({ from, to }) => sums[diallers.indexOf(from)]![to.id] ?? 0;
   };
-  // By then, every member has ended its former probes.
+  // By then, every member has stopped its previous probes.
   await clock.sleep(500);
   const before = await read();
   await waitOut(cluster, registered[0]!.at + REPORT_MS - clock.monotonic());

@@ -23,8 +23,8 @@ import { fallbackOf } from "./fallback";
 import { downWithOtherSettings, type Repair, repairOrder, repairRendering, repairRestart, repairStage } from "./find";
 
 /**
- * Carries out a repair; see `Repair`. Expects that the trust bundle already has every CA that members are to trust. An
- * interrupted repair can be continued: the members that still have to restart are read from the cluster.
+ * Runs a repair; see `Repair`. The trust bundle must already have every CA that members should trust. An interrupted
+ * repair can be resumed, because the members that still have to restart are read from the cluster.
  */
 export async function carryOutRepair(
   owner: string,
@@ -43,11 +43,11 @@ export async function carryOutRepair(
 class RepairRestarter {
   private readonly cluster: Cluster;
   private readonly rolling: RollingRestart;
-  /** Those that restart for their settings. */
+  /** The members that restart because of their settings. */
   private down: string[];
   private members: string[];
   private readonly failures: FailureWatch;
-  /** That of the template; absent until it is set. */
+  /** The revision of the template; absent until the template is set. */
   private revision: string | undefined;
 
   constructor(
@@ -63,7 +63,7 @@ class RepairRestarter {
     this.failures = new FailureWatch(this.cluster);
   }
 
-  /** If members cannot start with the config, repairs them with their former settings. Returns the error, with the result. */
+  /** If members cannot start with the config, repairs them with their previous settings. Adds the outcome to the error. */
   async fallBack(error: unknown, previous: EtcdSpec | undefined): Promise<unknown> {
     const isOverdue = error instanceof DeadlineError && !isFailure(error.cause, "unreached");
     if (!isOverdue && !(error instanceof CannotStart)) return error;
@@ -86,7 +86,7 @@ class RepairRestarter {
     return error;
   }
 
-  /** `fallback`: the workload, if not that of the config. */
+  /** `fallback` is a workload to use instead of the one rendered from the config. */
   async run(fallback?: KubeObject): Promise<void> {
     this.journal.beginRollingRestart(this.rolling, this.members);
     const workload = await this.setTemplate(fallback);
@@ -95,8 +95,7 @@ class RepairRestarter {
       const pods = await this.allPods();
       const left = await this.unrepaired(pods, workload);
       if (left.length === 0) break;
-      // If members refuse each other, none of them becomes ready until enough of them have been restarted. So the walk
-      // does not wait for them.
+      // If members reject each other, none becomes ready until enough of them have restarted, so do not wait for them.
       if (!this.repair.pauses) {
         await this.awaitReady(pods.filter(({ name }) => !left.includes(name)).map(({ name }) => name));
       }
@@ -115,8 +114,8 @@ class RepairRestarter {
   }
 
   /**
-   * Sets the member template. No pod restarts because of it, since the update strategy is OnDelete. A member that
-   * somebody else restarts starts with this template, and is repaired, too.
+   * Sets the member template. This restarts no pod, since the update strategy is OnDelete. If somebody else restarts a
+   * member, it starts with this template and is repaired too.
    */
   private async setTemplate(fallback: KubeObject | undefined): Promise<LiveWorkload> {
     const rendering = repairRendering(this.owner, this.observation, this.repair);
@@ -144,7 +143,7 @@ class RepairRestarter {
     });
   }
 
-  /** The members that still have to restart: they were started without some CA of the repair's trust bundle, or are down. */
+  /** The members that still have to restart, because they started without some CA of the repair's bundle, or are down. */
   private async unrepaired(pods: LivePod[], { updateRevision }: LiveWorkload): Promise<string[]> {
     const data = await readRevisions(this.cluster);
     return pods

@@ -7,15 +7,15 @@ import { NO_SPACE } from "../members";
 import { type LivePod, type PublicStatus, type Right, tolerate } from "../ports";
 import { hasImage, imageOf, isDown } from "../restarts";
 
-/** The right that only a repair needs: while members refuse each other, a PodDisruptionBudget allows no eviction. */
+/** The permission that only a repair needs: while members reject each other, a PodDisruptionBudget allows no eviction. */
 export function repairRights({ namespace }: Pick<EtcdSpec, "namespace">): Right[] {
   return [{ group: "", resource: "pods", verb: "delete", namespace }];
 }
 
 /**
- * Problems that forbid a repair: signs of another cause than missing trust, and doubts whether the members' data is on
- * their volumes. Without a quorum, restarting members that keep their data loses nothing. Members without data could
- * form a new cluster.
+ * Problems that rule out a repair: signs of a cause other than missing trust, and doubts that the members' data is on
+ * their volumes. Without a quorum, restarting members that keep their data loses nothing, but members without data
+ * could form a new cluster.
  */
 export async function repairProblems(observation: Observation): Promise<CodedProblem[]> {
   const { cluster } = observation;
@@ -38,8 +38,8 @@ export async function repairProblems(observation: Observation): Promise<CodedPro
 async function memberSigns(observation: Observation): Promise<string[]> {
   const { cluster, pods } = observation;
   const { spec } = cluster;
-  // One member without data is replaced manually after the repair. etcd accepts that only when the others trust each
-  // other.
+  // A single member without data is replaced manually after the repair. etcd allows that only once the other members
+  // trust each other.
   const lost = lostMember(pods, spec.replicas);
   const ordinals = Array.from({ length: spec.replicas }, (_, ordinal) => ordinal);
   const kept = ordinals.filter((ordinal) => memberName(spec, ordinal) !== lost);
@@ -52,13 +52,13 @@ async function memberSigns(observation: Observation): Promise<string[]> {
   const releases = found.flatMap(({ publicStatus }) =>
     publicStatus?.version === undefined ? [] : [minorOf(publicStatus.version)],
   );
-  // The template gets another release only after the steps that prepare the cluster for it.
+  // The template gets a new release only after the steps that prepare the cluster for it.
   const prepared = releases.includes(minorOf(spec.version)) || hasImage(observation, spec.image);
   const signs = found.map(({ pod, publicStatus }) => podSigns(observation, pod, publicStatus, prepared));
   return [...claims.flat(), ...new Set(signs.flat())];
 }
 
-/** Why a member's volume may not be the one that the member has used before; empty if it is. */
+/** Why a member's volume may not be the one that it used before; empty if it is. */
 export async function claimSign(cluster: Cluster, ordinal: number): Promise<string[]> {
   if (!isOnKubernetes(cluster)) return [];
   const { spec } = cluster;
@@ -74,8 +74,8 @@ export async function claimSign(cluster: Cluster, ordinal: number): Promise<stri
 }
 
 /**
- * `prepared`: whether the cluster was prepared for the spec's release. After an interrupted change of version, members
- * run the release next to it, and may start on the spec's.
+ * `prepared` says whether the cluster was prepared for the spec's release. After an interrupted version change, members
+ * run an adjacent release, and may start on the spec's.
  */
 function podSigns(
   observation: Observation,
@@ -87,9 +87,9 @@ function podSigns(
   if (!found) return foreignSigns(observation, pod);
   const { version: wanted } = observation.cluster.spec;
   return [
-    // NOSPACE says nothing against the data, and nobody can end it while members refuse each other.
+    // NOSPACE does not put the data in doubt, and nobody can clear it while members reject each other.
     ...(found.alarm && found.alarm !== NO_SPACE ? [`alarm ${found.alarm} is raised`] : []),
-    // A change of version asks the members for their version before every restart, but now they accept no client.
+    // A version change queries the members' versions before every restart, but right now they accept no client.
     ...(found.version !== undefined &&
     Math.abs(minorsBetween(minorOf(found.version), minorOf(wanted))) > (prepared ? 1 : 0)
       ? [`${pod.name} runs etcd ${found.version} instead of ${wanted}: set etcd:version back for this update`]
@@ -97,13 +97,13 @@ function podSigns(
   ];
 }
 
-/** If a member does not run and its template has another image, the image may be the cause instead of missing trust. */
+/** If a member is not running and its template has a different image, the cause may be the image and not missing trust. */
 function foreignSigns(observation: Observation, pod: LivePod): string[] {
   const { workload, cluster } = observation;
   const image = imageOf(workload);
   if (image === undefined || hasImage(observation, cluster.spec.image) || pod.ready) return [];
   if (pod.revision !== workload?.updateRevision) return [];
-  // The repair gives it the image of the config, which is safe unless another release of etcd has run on the data.
+  // The repair gives it the config's image, which is safe unless another release of etcd has run on the data.
   const tagged = versionInTag(image);
   const isSameRelease = tagged !== undefined && minorOf(tagged) === minorOf(cluster.spec.version);
   if (isDown(pod) && (isSameRelease || pod.failure?.kind === "image")) return [];

@@ -16,32 +16,30 @@ import type { SecretMaterial } from "../ports";
 import { certificatesOf, isAccepted } from "../x509";
 
 /**
- * A Secret that members mount, whose leaf has expired and is renewed by nobody. This happens if an update was killed
- * months ago while it moved the members to other Secrets. No other member accepts these members any more, so no gate
- * opens, and they could never move to the Secrets of the spec. They get a valid leaf in the Secret that they mount.
+ * A Secret that members mount, whose certificate has expired and is not being renewed. This happens if an update was
+ * killed months ago while moving the members to other Secrets. Their peers reject these members, so the health check
+ * never passes, and they could never move to the spec's Secrets. The fix is to write a valid certificate into the
+ * Secret that they mount.
  *
- * A Secret that somebody has deleted during such a move is restored if a valid leaf exists: no member can start without
- * the Secret.
+ * A Secret that somebody deleted during such a move is restored if a valid certificate exists, because no member can
+ * start without the Secret.
  */
 export interface ExpiredMount {
   alias: Alias;
   secretName: string;
-  /**
-   * The Secret from which the valid leaf is copied; absent if the update writes a new leaf into the mounted Secret
-   * itself.
-   */
+  /** The Secret to copy a valid certificate from; absent if the update issues a new one into the mounted Secret itself. */
   from?: string;
-  /** The valid leaf, if one exists already that every member and client accepts. Otherwise this update issues it. */
+  /** An existing certificate that every member and client accepts, if there is one. Otherwise this update issues one. */
   ready?: SecretMaterial;
 }
 
 /**
- * TrustBundle renews the Secrets for which a valid leaf exists, before certificates are issued. Rollout renews the
- * others afterwards.
+ * TrustBundle renews the Secrets for which a valid certificate already exists, before certificates are issued. Rollout
+ * renews the others afterwards.
  */
 export type RenewalPhase = "before certificates" | "after certificates";
 
-/** Finds such Secrets. `known`: the result of `mountedSecrets`. */
+/** Finds every `ExpiredMount`. `known` is the result of `mountedSecrets`, if the caller has it. */
 export async function expiredMounts(observation: KubeObservation, known?: Map<string, Alias>): Promise<ExpiredMount[]> {
   const { cluster, lastTls, liveTls } = observation;
   if (!cluster.spec.tls) return [];
@@ -52,10 +50,10 @@ export async function expiredMounts(observation: KubeObservation, known?: Map<st
     const others = all.filter((each) => each !== secretName);
     if (others.length === 0) return [];
     const exists = (await cluster.secret(secretName)) !== undefined;
-    // `restoreHeld` asks the old CA first.
+    // Leave this to `restoreOldServerCert`, which tries the old CA first.
     if (!exists && secretName === heldSecretName(cluster.spec) && holdsServer(cluster.spec, liveTls)) return [];
     if (exists && !(await hasExpired(cluster, secretName))) return [];
-    // An issuer that has let a certificate expire may be the reason why the config has left it.
+    // An issuer that let a certificate expire may be the reason why the config moved away from it.
     const mayDeleteUnreachable = exists && !secretsFor(cluster.spec.tls, alias).includes(secretName);
     if (!mayDeleteUnreachable && (await isRenewed(cluster, secretName, alias))) return [];
     const source = await sourceOf(observation, others);
@@ -69,8 +67,8 @@ function secretsFor(tls: MemberTls | undefined, alias: Alias): string[] {
 }
 
 /**
- * The source of a valid leaf: the first Secret whose leaf every member and client accepts. If there is none, the Secret
- * of the spec, which gets a new leaf later.
+ * Where to get a valid certificate: the first Secret whose certificate every member and client accepts, or else the
+ * spec's Secret, which gets a new certificate later.
  */
 async function sourceOf(observation: Observation, others: string[]) {
   const { cluster } = observation;
@@ -86,7 +84,7 @@ async function sourceOf(observation: Observation, others: string[]) {
 }
 
 /**
- * The steps of the renewal in this phase, and whether any Secret needs one. Throws `Refusal` if the user may not write
+ * The renewal steps for this phase, and whether any Secret needs renewing. Throws `Refusal` if the user may not write
  * Secrets.
  */
 export async function previewMounts(observation: KubeObservation, when: RenewalPhase) {
@@ -97,8 +95,8 @@ export async function previewMounts(observation: KubeObservation, when: RenewalP
 }
 
 /**
- * Renews the Secrets that can be renewed in this phase. After certificates were issued, the leaves come from the
- * Secrets of the spec.
+ * Renews the Secrets that can be renewed in this phase. Once certificates have been issued, they are copied from the
+ * spec's Secrets.
  */
 export async function renewMounts(
   observation: KubeObservation,
@@ -112,7 +110,7 @@ export async function renewMounts(
     const material = ready ?? (later ? await cluster.secret(from) : undefined);
     if (!material) continue;
     const live = await cluster.get("v1", "Secret", secretName);
-    // A new Secret may be one that cert-manager is to fill later.
+    // A new Secret may be one that cert-manager will fill later.
     const isSeed = !live || live.metadata.labels?.["app.kubernetes.io/component"] === "seed";
     const component = isSeed ? "seed" : "certificate";
     await cluster.platform.certificates.writeLeaf(
@@ -131,8 +129,8 @@ function renewStep({ secretName, from }: ExpiredMount): PlanStep {
 }
 
 /**
- * The Secrets that members mount, with the aliases of their certificates. A pod of an earlier template may mount other
- * Secrets. On hosts, these are the folders with the certificates.
+ * The Secrets that members mount, with the aliases of their certificates. A pod from an older template may mount
+ * different Secrets. On hosts, these are the certificate directories.
  */
 export async function mountedSecrets({ cluster, liveTls, pods }: Observation): Promise<Map<string, Alias>> {
   const mounted = new Map<string, Alias>();
@@ -149,9 +147,7 @@ export async function hasExpired(cluster: Cluster, secretName: string): Promise<
   return leaf !== undefined && Date.parse(leaf.validTo) < cluster.ports.clock.now();
 }
 
-/**
- * Whether cert-manager has a Certificate for the Secret. It renews the Secret itself, and would overwrite another leaf.
- */
+/** Whether cert-manager has a Certificate for the Secret. If so it renews the Secret, and would overwrite our write. */
 export async function isRenewed(cluster: KubeCluster, secretName: string, alias: Alias): Promise<boolean> {
   const secret = await cluster.get("v1", "Secret", secretName);
   const name = secret ? secret.metadata.annotations?.[ISSUED_FOR] : certificateName(cluster.spec, alias);

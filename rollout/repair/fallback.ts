@@ -6,9 +6,9 @@ import { formerSettings, hashOf, isFailing, renderStage, sameStage } from "../re
 import { type Repair, repairRendering, repairStage } from "./find";
 
 /**
- * The workload with the CAs of a repair, and the settings with which members ran before it. The former template itself would
- * bring no member back, because it distrusts the certificates. Undefined if the settings have not changed, or are not known.
- * `pods`: as they are now.
+ * The workload with the repair's CAs and the settings that members ran before the repair. The previous template itself
+ * would bring no member back, because it does not trust the certificates. Undefined if the settings have not changed or
+ * are unknown. `pods` are the current pods.
  */
 export function fallbackOf(
   owner: string,

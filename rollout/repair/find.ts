@@ -28,26 +28,27 @@ import { expiredMounts, isRenewed, mountedSecrets } from "./expired-mounts";
 import type { awaitReissued } from "./reissued";
 
 /**
- * Members that do not trust the certificates in their own Secrets. This happens if the issuer's CA is renewed with
- * another key and then the leaves are renewed, with no update in between. Such members still use their open
- * connections, but a restarted member cannot connect any more, and the gate cannot open. The repair restarts only these
+ * Members that do not trust the certificates in their own Secrets. This happens if the issuer's CA is renewed with a
+ * new key and the certificates are then renewed, with no update in between. Such members keep using their open
+ * connections, but a restarted member cannot connect, so the health check cannot pass. The repair restarts only these
  * members, with a trust bundle that has both CAs.
  */
 export interface Repair {
   /** Names of the members to restart, by ordinal. */
   members: string[];
-  /** Whether members refuse each other. Writes then pause until a majority has restarted. */
+  /** Whether members reject each other. Writes then pause until a majority has restarted. */
   pauses: boolean;
   /**
-   * The new trust bundle, PEM: the CAs of the present bundle that have not expired, the CAs of the certificates to
-   * come, and those of the present leaves.
+   * The new trust bundle (PEM): the unexpired CAs in the current bundle, and the CAs of the current and next
+   * certificates.
    */
   bundle: string;
 }
 
 /**
- * The result of the search. `blocked`: why leaves must be reissued before a member restarts. `unknown`: members trust each
- * other, but serve certificates whose CAs the trust bundle lacks, PEM; until it has them, nobody else can ask the members.
+ * The result of `findRepair`. `blocked` says why certificates must be reissued before any member restarts. `unknown`
+ * has CAs (PEM) that the trust bundle lacks: members trust each other and serve certificates from these CAs, but nobody
+ * else can connect to them until the bundle has them.
  */
 export type Finding =
   | { repair: Repair; blocked?: undefined; unknown?: undefined }
@@ -55,14 +56,14 @@ export type Finding =
   | { unknown: string; blocked?: undefined; repair?: undefined }
   | undefined;
 
-/** The certificates that members show, which the others must trust. */
+/** The certificates that members present, which the other members must trust. */
 const SHOWN: Alias[] = ["peer", "server"];
 
 /**
  * Finds members that do not trust the certificates in their Secrets. Almost everything is read from Kubernetes, because
- * such members may refuse every client; only the last question goes to the members. `wanted`: the CAs of the
- * certificates to come, PEM; absent if they are not known. `awaitSecret`: waits for a deleted Secret; a preview has no time
- * for that.
+ * such members may reject every client; only the final check queries the members. `wanted` has the CAs of the next
+ * certificates (PEM), if known. `awaitSecret` waits for a deleted Secret to come back, which would take too long in a
+ * preview.
  */
 export async function findRepair(
   observation: Observation,
@@ -89,21 +90,22 @@ export async function findRepair(
   const bundle = unionOfKnown(withoutExpired(known, now)) ?? known;
   const unusable = SHOWN.flatMap((alias) => unusableBecause(leaves, alias, known, now));
   if (unusable[0] !== undefined) {
-    // The reissued leaves will have the CAs that are wanted.
+    // The reissued certificates will come from the `wanted` CAs.
     const members = pods.filter(({ name }) => !wanted || refusedCas(wanted, started.get(name), now).length > 0);
     return { blocked: unusable[0], ...(members.length > 0 && { repair: repairOf(members, true, bundle) }) };
   }
   const refusing = pods.filter(({ name }) => !trustsAll(started.get(name), shown));
   if (refusing.length === 0) return undefined;
   const peers = shown.filter(({ alias }) => alias === "peer");
-  // YAML with a new CA removes the bundle that members have read. That they refuse the new client certificate shows what it had.
+  // Applying YAML with a new CA removes the bundle that members loaded. If they reject the new client certificate, that
+  // shows that the bundle lacked the new CA.
   const isReplacedByYaml = observation.workload.declared !== undefined && !observation.members;
   const refusesPeers = refusing.some(({ name, annotations }) => {
     const trust = started.get(name);
     const refuses = trust === undefined ? isReplacedByYaml : !trustsAll(trust, peers);
     return stageOf(annotations)?.peer === "tls" && refuses;
   });
-  // If one member is lost, each restart of another one removes the majority for a moment.
+  // With one member lost, restarting any other member briefly loses the quorum.
   const pauses = refusesPeers || lost !== undefined;
   if (!refusesPeers && (await readHealth(cluster.trusting(bundle), lost, [NO_SPACE])).isHealthy)
     return unknownSigners(shown, unionOfKnown(data?.[TRUST_BUNDLE_KEY], wanted));
@@ -111,16 +113,16 @@ export async function findRepair(
 }
 
 /**
- * Whether members on this stage verify certificates of peers or clients. Members without TLS and on the bridge do not,
- * so they need no repair.
+ * Whether members on this stage verify peer or client certificates. Members on `plain` and `bridge` do not, so they
+ * need no repair.
  */
 function speaksTls(stage: Stage | undefined): boolean {
   return stage?.peer === "tls" || stage?.client === "tls";
 }
 
 /**
- * Pods from YAML without a lock file name no revision, and have read whatever `ca.crt` had at their start. That is known only if
- * the CAs of all present certificates are older than the pod.
+ * Pods from YAML without a lock file record no revision, and trust whatever `ca.crt` held when they started. That is
+ * known only if the CAs of all current certificates are older than the pod.
  */
 function trustWithoutRevision(pod: LivePod, mounted: string | undefined, shown: Shown[]): string | undefined {
   if (pod.annotations[TRUST_REVISION] !== undefined || mounted === undefined) return undefined;
@@ -134,13 +136,13 @@ function repairOf(pods: LivePod[], pauses: boolean, bundle: string): Repair {
 
 type Leaves = Map<Alias, SecretMaterial | undefined>;
 
-/** A leaf certificate that a member or client shows. */
+/** A certificate that a member or client presents. */
 interface Shown {
   alias: Alias;
   material: SecretMaterial | undefined;
 }
 
-/** The certificates that members mount, by Secret. Members of an earlier template may mount other Secrets. */
+/** The certificates that members mount, by Secret. Members on an older template may mount different Secrets. */
 async function mountedLeaves(
   observation: Observation,
   awaitSecret: typeof awaitReissued | undefined,
@@ -175,7 +177,7 @@ async function readLeaf(
   return material;
 }
 
-/** This happens if the CA of a former issuer was renewed with another key, and the config no longer has that issuer. */
+/** This happens if a previous issuer's CA was renewed with a new key, and that issuer is not in the config any more. */
 function unknownSigners(shown: Shown[], known: string | undefined): Finding {
   const strange = shown.filter((leaf) => !trustsAll(known, [leaf]));
   const unknown = unionOfKnown(...strange.map(({ material }) => signerOf(material)));
@@ -189,7 +191,7 @@ function unusableBecause(leaves: Leaves, alias: Alias, bundle: string, now: numb
   if (!material || !leaf) return [`the ${alias} certificate's Secret is gone`];
   if (Date.parse(leaf.validTo) < now) return [`the ${alias} certificate expired on ${leaf.validTo}`];
   if (!chainsTo(material.certificate, bundle)) return [`the CA of the ${alias} certificate is not known`];
-  // A leaf can be valid longer than its CA.
+  // A certificate can outlive its CA.
   const fault = chainFault(material.certificate, bundle, { now, purposes: [] });
   return fault ? [`the ${alias} certificate is refused: ${fault.why}`] : [];
 }
@@ -212,8 +214,8 @@ export function currentStage({ workload }: Observation): Stage {
 }
 
 /**
- * The stage of the members to restart, on which they stay. Another stage would need other registered URLs, and no
- * member may be able to register them. During a walk, the template may already have another stage.
+ * The stage of the members to restart, which the repair keeps. Another stage would need other peer URLs, and there may
+ * be no member that can register them. During a rolling restart, the template may already be on another stage.
  */
 export function repairStage(observation: Observation, { members }: Repair): Stage {
   const pod = observation.pods.find(({ name }) => members.includes(name));
@@ -225,8 +227,8 @@ export function repairRestart(observation: Observation, repair: Repair): Rolling
 }
 
 /**
- * Members that are down with other settings than those of the repair. They restart even if they have its CAs already: an
- * earlier repair may have given them a config with which they cannot start.
+ * Members that are down and whose settings differ from the repair's. They restart even if they already have its CAs,
+ * because an earlier repair may have given them a config with which they cannot start.
  */
 export function downWithOtherSettings(owner: string, observation: Observation, repair: Repair): string[] {
   const stage = repairStage(observation, repair);

@@ -4,9 +4,9 @@ import { type CertificateObject, hasFailed, issueDeadlineMs } from "../certifica
 import { type KubeCluster, overdue } from "../cluster";
 
 /**
- * Waits until cert-manager has written a deleted Secret again. An update that did not wait for a slow issuer would restart
- * members for other leaves, without the gate. Ends as soon as cert-manager fails. If it only takes too long, the update has
- * to do without the Secret.
+ * Waits until cert-manager has recreated a deleted Secret. An update that did not wait for a slow issuer would restart
+ * members for other certificates, without the health check. Returns as soon as cert-manager fails. On a timeout, the
+ * update has to do without the Secret.
  */
 export async function awaitReissued(cluster: KubeCluster, secretName: string, alias: Alias): Promise<void> {
   const look = async () => {

@@ -2,14 +2,14 @@ import { CLIENT_STAGE, PEER_STAGE, type Stage, TEMPLATE_HASH, TRUST_REVISION } f
 import type { Observation } from "../cluster";
 import type { LivePod } from "../ports";
 
-/** The member template of a plan, as far as later plans need it. */
+/** The parts of a planned member template that later plans need. */
 export interface PlannedTemplate {
   hash: string;
   stage: Stage;
   trustRevision?: string | undefined;
 }
 
-/** The observation after members were restarted with a template: all members, or those that are named. */
+/** Predicts the observation after members restart with a template: the members in `names`, or else all of them. */
 export function afterRestarts(
   observation: Observation,
   { hash, stage, trustRevision }: PlannedTemplate,
@@ -24,7 +24,7 @@ export function afterRestarts(
     [CLIENT_STAGE]: stage.client,
     ...(trustRevision && { [TRUST_REVISION]: trustRevision }),
   };
-  // After a revert, the members that the failed update has not reached already run the new template.
+  // After a revert, the members that the failed update never reached already run the target template.
   const isNew = workload.templateAnnotations[TEMPLATE_HASH] !== hash;
   const untouched = (pod: LivePod): LivePod =>
     isNew && pod.annotations[TEMPLATE_HASH] === hash ? { ...pod, revision: workload.updateRevision } : pod;

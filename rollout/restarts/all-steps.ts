@@ -1,9 +1,9 @@
-/** Several times as many as any operation takes with the most members. */
+/** Several times the number of steps that any operation takes on the largest cluster. */
 const MOST_STEPS = 200;
 
 /**
- * All steps from a state on, and the state after them. An update takes its steps from the same `next`, one at a time, so a
- * preview shows what it will do. `after`: the state after one step.
+ * Lists all steps from a given state, and the state they end in. An update takes its steps from the same `next`, one at
+ * a time, so a preview shows what the update will do. `after` returns the state after one step.
  */
 export function allSteps<State, Step>(
   from: State,

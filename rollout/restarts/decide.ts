@@ -5,7 +5,7 @@ import type { LivePod, LiveWorkload, Member } from "../ports";
 import { type NextStep, nextStep, type RestartState, type RestartTarget } from "./next-step";
 import type { LiveVersions } from "./versions";
 
-/** The members at one moment. */
+/** The state of the members at one moment. */
 export interface RestartObservation {
   workload: LiveWorkload | undefined;
   pods: LivePod[];
@@ -26,7 +26,7 @@ export type Wait =
 
 export type Decision = { do: RestartAction } | { wait: Wait } | { isComplete: true };
 
-/** What a rolling restart does at this moment. `last`: the step before, unless it is known to be complete. */
+/** Decides what a rolling restart does next. `last` is the previous step, unless that is known to be complete. */
 export function decide(observed: RestartObservation, target: RestartTarget, last: RestartAction | undefined): Decision {
   // A restart is complete only when the whole cluster is healthy again.
   if (last?.kind === "restart" && !isFullyHealthy(observed))
@@ -36,7 +36,7 @@ export function decide(observed: RestartObservation, target: RestartTarget, last
   const { when, ...step } = next;
   const wait = when === "immediately" ? undefined : waitForHealth(observed, next);
   if (wait) return { wait };
-  // A member list that lags behind would otherwise have the registration repeated for ever.
+  // Without this wait, a stale member list would make the registration repeat forever.
   const registers = step.kind === "register-both" || step.kind === "register-final";
   return registers && isDeepStrictEqual(step, last) ? { wait: { for: "registration", step } } : { do: step };
 }
@@ -51,7 +51,7 @@ function waitForHealth({ state, down, health, silence }: RestartObservation, ste
   if (down !== undefined && !mayHelp) return { for: "member-down" };
   if (!health.isHealthy) return { for: "health" };
   if (silence) return { for: "member-list" };
-  // With no pod ready, `nextStep` skips the registration. If a member has answered since, that is outdated: observe again.
+  // If no pod is ready, `nextStep` skips the registration. That is wrong if a member has answered since: observe again.
   return health.members.length > 0 && !state.members.some(({ ready }) => ready)
     ? { for: "next-observation" }
     : undefined;

@@ -2,31 +2,34 @@ import type { Cluster } from "../cluster";
 import { hasNoData } from "../data";
 import type { LivePod } from "../ports";
 
-/** Whether a member fails in a way that another template may end. No template brings data back. */
+/** Whether a member is failing in a way that a different template might fix. No template can bring back lost data. */
 export function isFailing(pod: LivePod): boolean {
   return pod.failure !== undefined && !pod.ready && !pod.terminating && !hasNoData(pod);
 }
 
-/** A failing member whose process runs at this moment may vote, or read its database. */
+/** Excludes a failing member whose process is running right now, since it may be voting or reading its database. */
 export function isDown(pod: LivePod): boolean {
   return isFailing(pod) && !pod.running;
 }
 
-/** Whether nothing is gained by waiting for the present process. */
+/** Whether there is no point in waiting for the current process. */
 export function isStuck(pod: LivePod): boolean {
   return isDown(pod) || (isFailing(pod) && pod.failure?.isSidecar === true);
 }
 
-/** In this time the kubelet or systemd has made three attempts. */
+/** Long enough for the kubelet or systemd to make three attempts. */
 const DEFINITE_MS = 45_000;
 
-/** Tells a member that cannot start from one that has stumbled. */
+/** Distinguishes a member that cannot start from one with a transient failure. */
 export class FailureWatch {
   private readonly since = new Map<string, number>();
 
   constructor(private readonly cluster: Cluster) {}
 
-  /** Those of these pods that have failed for long enough. A node or a volume may take minutes to come. */
+  /**
+   * Returns the pods that have been failing for long enough. Ignores waits for a node or volume, which can take
+   * minutes.
+   */
   definite(pods: LivePod[]): LivePod[] {
     const now = this.cluster.ports.clock.monotonic();
     return pods.filter((pod) => {

@@ -4,11 +4,12 @@ import { type KubePorts, type Ports, tolerate } from "../ports";
 import { hashOf, type Rendering, renderStage } from "./render";
 
 /**
- * Returns the observation, and handles a template that differs although its hash annotation does not: somebody has edited it, or
- * an admission policy will change it as soon as the workload is written. The hash is removed from the template and from the pods
- * that were created from it, so that they count as different. Fields that others only add are no edit.
+ * Detects a template that differs although its hash annotation matches: either somebody edited it, or an admission
+ * policy will change it as soon as the workload is written. The returned observation then lacks the hash on the
+ * template and on the pods created from it, so that they count as outdated. Fields that others merely add are not
+ * edits.
  *
- * @param isWritten Whether the update writes the workload even if its template and metadata stay.
+ * @param isWritten Whether the update writes the workload even if its template and metadata are unchanged.
  */
 export async function detectEdits<P extends Ports>(
   observation: Observation<P>,
@@ -16,9 +17,9 @@ export async function detectEdits<P extends Ports>(
   isWritten = false,
 ): Promise<Observation<P>> {
   const { cluster, workload, pods } = observation;
-  // With GitOps, an edit cannot be told from a patch, which every apply would bring back.
+  // With GitOps, an edit is indistinguishable from a patch, which every apply would bring back.
   if (!workload || workload.declared || !isOnKubernetes(cluster)) return observation;
-  // Earlier releases could not remove an account. Members that serve with one keep it until they restart for another reason.
+  // Older releases could not remove a service account. Members that serve with one keep it until they restart anyway.
   const isInUse = pods.some(({ ready, revision }) => ready && revision === workload.updateRevision);
   const hasIdleAccount =
     !isInUse && !rendering.spec.pod?.serviceAccountName && accountOf(workload.object) !== undefined;
@@ -35,8 +36,8 @@ export async function detectEdits<P extends Ports>(
 }
 
 /**
- * If a field differs, the API server may only have written it in another unit or added a default. A dry run shows how
- * it would write our template.
+ * A field may differ only because the API server converted its unit or added a default. A dry run shows how the API
+ * server would store our template.
  */
 async function findEdit(
   { kube }: KubePorts,
@@ -50,7 +51,7 @@ async function findEdit(
   const wanted = renderStage(rendering, stage, false);
   const isIntact = contains(templateOf(live), templateOf(wanted));
   if (isIntact && !isWritten && contains(live.metadata, wanted.metadata)) return undefined;
-  // A webhook may refuse every dry run. That shows no edit, and the real apply reports the problem.
+  // A webhook may reject every dry run. That is no evidence of an edit, and the real apply will report the problem.
   const applied = await kube.apply(wanted, { dryRun: true }).catch(tolerate("invalid", "forbidden"));
   if (applied && isIntact && accountOf(live) && !accountOf(applied)) return "account";
   if (applied === undefined || contains(templateOf(live), templateOf(applied))) return undefined;

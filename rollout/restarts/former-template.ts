@@ -13,7 +13,7 @@ import type { LivePod, LiveWorkload } from "../ports";
 import { hashOf, type Rendering, renderStage } from "./render";
 import { sameStage } from "./stages";
 
-/** What is known of the members' templates before a rolling restart. */
+/** What is known about the members' templates before a rolling restart. */
 export interface History {
   rendering: Rendering;
   /** The spec of the last update. */
@@ -21,12 +21,12 @@ export interface History {
   workload: LiveWorkload | undefined;
 }
 
-/** The workload with the template of this pod; undefined if that is not known. `next`: the one that has replaced it. */
+/** The workload with this pod's template, or undefined if that is unknown. `next` is the workload that replaced it. */
 export function formerTemplate(history: History, pod: LivePod, next: KubeObject): KubeObject | undefined {
   return asItWas(history.workload, pod, next) ?? renderedAgain(history, pod);
 }
 
-/** The same, but with the trust bundle of the history's rendering. */
+/** Like `formerTemplate`, but with the trust bundle from `history.rendering`. */
 export function formerSettings(history: History, pod: LivePod, next: KubeObject): KubeObject | undefined {
   const { trustRevision } = history.rendering;
   const { [TRUST_REVISION]: former, [TEMPLATE_HASH]: hash } = pod.annotations;
@@ -34,14 +34,14 @@ export function formerSettings(history: History, pod: LivePod, next: KubeObject)
   const rendered = renderedAgain(history, pod, { trustRevision });
   const live = asItWas(history.workload, pod, next);
   if (rendered || !live) return rendered;
-  // No config has the resulting template, so none may have its hash.
+  // No config renders the resulting template, so give it a hash that no config has.
   const spec = JSON.stringify(live.spec).replaceAll(former, trustRevision).replaceAll(hash, `${hash}-${trustRevision}`);
   return { ...live, spec: JSON.parse(spec) };
 }
 
 const OWN_ANNOTATIONS = [...Object.keys(FOR_PULUMI), TLS_SETTINGS, OWNER];
 
-/** With whatever people or admission policies had changed in it, but without patches that are applied to it again. */
+/** The live template, including edits by people or admission policies, but without patches that will be reapplied. */
 function asItWas(workload: LiveWorkload | undefined, pod: LivePod, next: KubeObject): KubeObject | undefined {
   const { template } = ((workload?.declared ?? workload?.object)?.spec ?? {}) as { template?: object };
   if (!template || workload?.updateRevision !== pod.revision) return undefined;
@@ -50,7 +50,7 @@ function asItWas(workload: LiveWorkload | undefined, pod: LivePod, next: KubeObj
   return { ...next, metadata, spec: { ...(next.spec as object), template } };
 }
 
-/** For hosts, and for a template that an interrupted update has replaced. The pod's hash proves the result. */
+/** For hosts, and for a template that an interrupted update replaced. The result must match the pod's hash. */
 function renderedAgain(
   { rendering, previous }: History,
   { annotations }: LivePod,
@@ -59,7 +59,7 @@ function renderedAgain(
   const stage = stageOf(annotations);
   const { spec: present, owner, offered } = rendering;
   const { replicas, storage, hosts } = present;
-  // A restart gives the data to the user of the present spec.
+  // A restart makes the current spec's user the owner of the data, so a previous spec with another user is unusable.
   const last = previous && previous.hosts?.user === hosts?.user ? [{ ...previous, replicas, storage }] : [];
   const { [TRUST_REVISION]: trustRevision, [TEMPLATE_HASH]: hash } = annotations;
   const candidates = [...last, present].flatMap((spec) =>

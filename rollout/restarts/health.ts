@@ -7,9 +7,9 @@ import { memberStates } from "./member-states";
 import { isCutOff } from "./next-step";
 
 /**
- * Refuses an update in preview if it could not start. A short problem that ends within some seconds does not count.
- * `leaving`: the members that leave the cluster, if no member is restarted. The first of them may be down. `tolerated`:
- * alarms that the update itself ends.
+ * Refuses an update in the preview if it could not start. Ignores problems that clear up within a few seconds.
+ * `leaving` lists the members that leave the cluster, and is set only if no member restarts; the first of them may be
+ * down. `tolerated` lists the alarms that the update itself clears.
  */
 export async function refuseUnhealthy(cluster: Cluster, leaving?: string[], tolerated: string[] = []): Promise<void> {
   const verdict = await lastingProblem(cluster.ports.clock, () => whyUnhealthy(cluster, leaving, tolerated));
@@ -29,7 +29,7 @@ async function whyUnhealthy(
   const latest = await observe(cluster);
   const down = memberStates(spec, latest).filter(({ ready }) => !ready);
   const target = { peerUrl: (ordinal: number, scheme: Scheme) => peerUrl(spec, ordinal, scheme) };
-  // Members that are only registered under a wrong URL are no problem: the update registers them first, and then asks
+  // Members that are merely registered under the wrong URL are fine: the update fixes their registration before it runs
   // the health check.
   if (down.length > 0 && down.every((member) => isCutOff(member, target))) return undefined;
   if (await waitsForConfigMap(cluster, latest.pods)) return undefined;

@@ -2,7 +2,7 @@ import { type EtcdSpec, memberName, withoutPeerService } from "../../config";
 import { PLAIN, type Stage, stageOf, TEMPLATE_HASH } from "../../manifests";
 import type { LivePod, LiveWorkload, Member } from "../ports";
 
-/** A member as plans use it: its pod, and its entry in the member list. */
+/** The planner's view of a member: its pod, and its entry in the member list. */
 export interface MemberState {
   name: string;
   ordinal: number;
@@ -19,14 +19,14 @@ export interface MemberState {
   peerUrls?: string[];
 }
 
-/** Source of the members' states. `members`: absent if no member answered. */
+/** The input for `memberStates`. `members` is absent if no member answered. */
 interface Source {
   workload?: LiveWorkload | undefined;
   pods: LivePod[];
   members?: Member[] | undefined;
 }
 
-/** The states of all members that the spec wants, by ordinal. */
+/** The states of all members in the spec, by ordinal. */
 export function memberStates(spec: EtcdSpec, { workload, pods, members }: Source): MemberState[] {
   return Array.from({ length: spec.replicas }, (_, ordinal) => {
     const name = memberName(spec, ordinal);
@@ -49,7 +49,7 @@ export function memberStates(spec: EtcdSpec, { workload, pods, members }: Source
 
 /**
  * The hash of the template from which a pod was created. If somebody changed the template but not its hash annotation,
- * the hashes of pod and template are equal, but their controller revisions differ. The pod's hash then does not count.
+ * the pod and the template have the same hash but different controller revisions. The pod's hash is then ignored.
  */
 function hashOfPod(workload: LiveWorkload | undefined, pod: LivePod | undefined): string | undefined {
   const hash = pod?.annotations[TEMPLATE_HASH];

@@ -23,17 +23,17 @@ export interface RestartState {
 }
 
 /**
- * When a step may be done. `immediately`: the step only registers a member under the URL on which it listens, and needs
- * no more than a quorum. The other steps wait until the members are healthy.
+ * When a step may run. An `immediately` step only registers a member under the URL on which it listens, so a quorum is
+ * enough. All other steps wait until the members are healthy.
  */
 type When = "immediately" | "before the template" | "in turn";
 
-/** The next step of a rolling restart, and when it may be done. */
+/** The next step of a rolling restart, and when it may run. */
 export type NextStep = RestartAction & { when: When };
 
 /**
- * The next step of a rolling restart in this state; undefined if the rolling restart is finished. This function alone defines the order of
- * the steps. A preview applies it repeatedly to the observed state (`after`). An update observes the cluster, does the
+ * The next step of a rolling restart, or undefined if it is finished. This function alone defines the order of the
+ * steps. A preview calls it repeatedly, simulating each step with `after`. An update observes the cluster, performs the
  * step, and observes again.
  */
 export function nextStep(state: RestartState, target: RestartTarget): NextStep | undefined {
@@ -88,7 +88,7 @@ function done(member: MemberState, { kind }: RestartAction, { to, hash, peerUrl 
   return { ...member, peerUrls: urlsOf(member, peerUrl), stage: to, templateHash: hash, ready: true };
 }
 
-/** Peer URLs of a member. If the cluster did not answer, they follow from the stage of the member's pod. */
+/** A member's peer URLs. If the cluster did not answer, they are derived from the stage of the member's pod. */
 function urlsOf({ peerUrls, ordinal, stage }: MemberState, peerUrl: RestartTarget["peerUrl"]): string[] {
   return peerUrls ?? [peerUrl(ordinal, peerScheme(stage))];
 }
@@ -106,7 +106,7 @@ function hasTargetUrl(member: MemberState, { to, peerUrl }: RestartTarget): bool
   return urlsOf(member, peerUrl).includes(peerUrl(member.ordinal, peerScheme(to)));
 }
 
-/** Whether the member is registered under its final URL alone. */
+/** Whether the member is registered only under its final URL. */
 export function hasOnlyTargetUrl(member: MemberState, target: RestartTarget): boolean {
   return urlsOf(member, target.peerUrl).length === 1 && hasTargetUrl(member, target);
 }

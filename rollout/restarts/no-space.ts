@@ -6,8 +6,8 @@ export function raisesQuota(spec: EtcdSpec, previous: EtcdSpec | undefined): boo
 }
 
 /**
- * The alarms that an update with this config ends. Members vote, restart and join during NOSPACE, and may have to before it
- * can end: a quota takes a restart, and a defragmentation needs every member.
+ * The alarms that an update with this config clears. Members can vote, restart and join during NOSPACE, and may have to
+ * before it can be cleared: a new quota takes a restart, and defragmentation needs every member.
  */
 export function endedAlarms(spec: EtcdSpec, previous: EtcdSpec | undefined): string[] {
   const token = spec.maintenance?.defragment;

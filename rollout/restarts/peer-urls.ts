@@ -6,13 +6,13 @@ import { isCutOff } from "./next-step";
 
 export const BOTH_SCHEMES: Scheme[] = ["http", "https"];
 
-/** The peer URLs of a member that is to be found with these schemes. */
+/** The peer URLs under which a member is reachable with these schemes. */
 export function urlsWith({ spec }: Cluster, ordinal: number, member: Member, schemes: Scheme[]): string[] {
   const podUrls = schemes.map((scheme) => peerUrl(spec, ordinal, scheme));
   return keepingPeerService(spec, ordinal, member.peerUrls, podUrls);
 }
 
-/** Lets the others find members that have changed their scheme before their turn, as soon as there is a quorum. */
+/** Registers members that changed their scheme before their turn, so that their peers find them. Needs a quorum. */
 export async function registerCutOff(cluster: Cluster, pods: LivePod[]): Promise<void> {
   const { spec } = cluster;
   const members = await cluster.members(pods).catch(tolerate("no-answer"));

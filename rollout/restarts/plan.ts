@@ -7,25 +7,25 @@ import { stagesBetween } from "./stages";
 
 export interface PlanInput {
   replicas: number;
-  /** Default: `replicas`. */
+  /** Defaults to `replicas`. */
   voters?: number;
   target: Stage;
   members: MemberState[];
   /** Stage of the workload's template, on which a recreated pod would start. */
   templateStage: Stage;
   templateHash?: string;
-  /** Hash of the member template on a stage; `undefined` if some part of the template is not known yet. */
+  /** Hash of the member template for a stage; `undefined` if some part of the template is not known yet. */
   hashOf: (stage: Stage) => string | undefined;
-  /** Name of the present leader; absent if the cluster did not answer. */
+  /** Name of the current leader; absent if the cluster did not answer. */
   leader?: string;
   peerUrl: RestartTarget["peerUrl"];
-  /** Why the members restart, if one rolling restart is enough. */
+  /** Why the members restart. Used only if the plan has a single rolling restart. */
   reason?: RollingRestart["reason"];
 }
 
 export interface PlannedRestart {
   rolling: RollingRestart;
-  /** Whether another rolling restart follows. Pulumi then never sees this template. */
+  /** Whether another rolling restart follows, in which case Pulumi never sees this template. */
   intermediate: boolean;
   steps: PlanStep[];
 }
@@ -34,9 +34,9 @@ export interface Plan {
   rollingRestarts: PlannedRestart[];
   steps: PlanStep[];
   notes: string[];
-  /** The note that names the present leader. */
+  /** The note that names the current leader. */
   leaderNote?: string;
-  /** The members after the plan, and the expected leader; absent if nothing is planned, or if it is not known. */
+  /** The expected members and leader after the plan has run; absent if nothing is planned or they are unknown. */
   members?: MemberState[];
   leader?: string;
 }
@@ -44,10 +44,10 @@ export interface Plan {
 export const NO_PLAN: Plan = { rollingRestarts: [], steps: [], notes: [] };
 
 /**
- * Plans the way from the running members to the target: the rolling restarts, and the steps of each.
+ * Plans the rolling restarts that take the running members to the target stage, and the steps of each.
  *
- * The update itself takes its steps from the same function, `nextStep`. So it differs from the plan only if the cluster
- * changes in between, for example if another member becomes leader.
+ * The plan and the real update both get their steps from `nextStep`. They differ only if the cluster changes in
+ * between, for example if another member becomes leader.
  */
 export function planRollout(input: PlanInput): Plan {
   const running = [...input.members.map((member) => member.stage), input.templateStage];
@@ -91,7 +91,7 @@ function targetOf({ hashOf, peerUrl }: PlanInput, to: Stage): RestartTarget {
   return { to, hash: hashOf(to) ?? `not known yet: ${to.peer} ${to.client}`, peerUrl };
 }
 
-/** Applies the steps of a rolling restart to the state from which it starts. */
+/** Simulates one rolling restart. Returns its steps and the state that it ends in. */
 function planAhead(input: PlanInput, { members, leader, templateHash }: RestartResult, rolling: RollingRestart) {
   const target = targetOf(input, rolling.to);
   const from: RestartState = { members, leader, templateSet: false };
@@ -135,7 +135,7 @@ export function pauseNote(voters: number): string {
     : "two members: reads and writes pause briefly at each restart";
 }
 
-/** Leaves out the note about the leader, for steps before which the leader may change. */
+/** Omits the note that names the leader. Use it when the leader may change before the steps run. */
 export function notesWithoutLeader({ notes, leaderNote }: Pick<Plan, "notes" | "leaderNote">): string[] {
   return notes.filter((note) => note !== leaderNote);
 }

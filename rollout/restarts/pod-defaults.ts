@@ -6,7 +6,7 @@ import { type OfferedDefaults, templateHash } from "./render";
 
 export function offeredDefaults({ cluster, release, workload, pods }: Observation): OfferedDefaults | undefined {
   if (release === undefined) return fixedDefaults(cluster.spec);
-  // The observation of an edited template has no hash.
+  // `detectEdits` removes the hash of an edited template from the observation, so fall back to the object.
   const own = workload && (workload.templateAnnotations[TEMPLATE_HASH] ?? templateHash(workload.object));
   const all = [...(workload ? [workload.templateAnnotations] : []), ...pods.map((pod) => pod.annotations)];
   const defaults = podDefaultsFor(release);
@@ -14,7 +14,7 @@ export function offeredDefaults({ cluster, release, workload, pods }: Observatio
   return { defaults, present, hashes: [own, ...all.map((annotations) => annotations[TEMPLATE_HASH])] };
 }
 
-/** For GitOps, the config alone decides, so that the last stage equals the YAML of that config. */
+/** With GitOps, the defaults depend only on the config, so that the last stage equals the YAML for that config. */
 function fixedDefaults(spec: EtcdSpec): OfferedDefaults | undefined {
   const defaults = spec.hosts ? undefined : offlinePodDefaults(spec);
   return defaults && { defaults, present: [], hashes: [] };

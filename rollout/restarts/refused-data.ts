@@ -2,7 +2,7 @@ import { type EtcdSpec, minorOf, minorsBetween, versionInTag } from "../../confi
 import type { Observation } from "../cluster";
 import { imageOf } from "./running-release";
 
-/** Whether the spec returns from an upgrade whose release has refused the data of every member, and so has migrated none. */
+/** Whether the spec reverts an upgrade in which the new release rejected every member's data, and so migrated nothing. */
 export function mayGoBack({ workload, pods }: Observation, { version }: EtcdSpec): boolean {
   const tagged = versionInTag(imageOf(workload));
   if (tagged === undefined || minorsBetween(minorOf(version), minorOf(tagged)) !== 1) return false;

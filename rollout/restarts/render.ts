@@ -22,7 +22,7 @@ export interface Rendering {
   offered?: OfferedDefaults | undefined;
 }
 
-/** Defaults that are worth no restart: a template gets them only if it is new to the members anyway. */
+/** Defaults that do not justify a restart: a template gets them only if it is new to the members anyway. */
 export interface OfferedDefaults {
   defaults: PodDefaults;
   /** Hashes of the templates that the workload and its pods have. */
@@ -42,11 +42,11 @@ function isPlain(stage: Stage): boolean {
   return stage.peer === "plain" && stage.client === "plain";
 }
 
-/** Renders the workload on one stage of an update. */
+/** Renders the workload for one stage of an update. */
 export function renderStage(rendering: Rendering, stage: Stage, intermediate: boolean): KubeObject {
   const { owner, trustRevision } = rendering;
   const template = { stage, ...(!isPlain(stage) && trustRevision && { trustRevision }) };
-  // Pods serve TLS until they are restarted. Calls to them need the certificates, so the workload keeps their names.
+  // Pods serve TLS until they restart. Connecting to them needs the certificates, so the workload keeps their names.
   const formerTls = rendering.spec.tls ? undefined : rendering.tls;
   const options = { intermediate, owner, ...(formerTls && { formerTls }) };
   const spec = specFor(rendering, stage);
@@ -54,8 +54,8 @@ export function renderStage(rendering: Rendering, stage: Stage, intermediate: bo
 }
 
 /**
- * The spec for a stage. While TLS is being removed, the spec has no certificates any more; those of the running members
- * are used.
+ * The spec for a stage. While TLS is being removed, the spec has no certificates, so those of the running members are
+ * used.
  */
 function specFor({ spec, tls }: Rendering, stage: Stage): MemberSpec {
   const { tls: _, ...rest } = spec;
@@ -65,7 +65,7 @@ function specFor({ spec, tls }: Rendering, stage: Stage): MemberSpec {
   return { ...rest, tls };
 }
 
-/** Hash of the member template on a stage; `undefined` if the trust bundle is not known yet. */
+/** Hash of the member template for a stage; `undefined` if the trust bundle is not known yet. */
 export function hashOf(rendering: Rendering, stage: Stage): string | undefined {
   if (!isPlain(stage) && (!rendering.trustRevision || !rendering.tls)) return undefined;
   return templateHash(renderStage(rendering, stage, false));

@@ -3,7 +3,7 @@ import { type Cluster, DeadlineError, FatalError, restoreFromCopy, watchingMembe
 import { guardBootstrap, isUnknownMember, replaceAdvice, waitsForConfigMap, withAdvice } from "../data";
 import type { LivePod } from "../ports";
 
-/** Waits until the successor of a pod is ready, on the template with this revision and stage. `watch` sees all pods meanwhile. */
+/** Waits until a pod's replacement is ready with this revision and stage. Every poll passes all pods to `watch`. */
 export function awaitNewPod(
   cluster: Cluster,
   { name, uid: oldUid }: { name: string; uid: string | undefined },
@@ -22,7 +22,7 @@ export function awaitNewPod(
         "ETCD_CHANGED_EXTERNALLY",
         `${name} came back on revision ${pod.revision} instead of ${revision}: somebody else has changed the workload; run the update again`,
       );
-    // Somebody may have deleted it since the rolling restart began.
+    // Somebody may have deleted the ConfigMap since the rolling restart began.
     if (await waitsForConfigMap(cluster, [pod])) {
       await guardBootstrap(cluster, stage.peer);
       await restoreFromCopy(cluster);

@@ -13,7 +13,7 @@ import { Rollback } from "./rollback";
 import { RollingRestarter } from "./rolling-restart";
 import { refuseVersion } from "./version-steps";
 
-/** Plans the way from the observed state to a stage of a rendering. */
+/** Plans the rolling restarts from the observed state to the `target` stage of a rendering. */
 export function planRestarts(
   observation: Observation,
   rendering: Rendering,
@@ -39,8 +39,7 @@ export function planRestarts(
 }
 
 /**
- * Carries out a plan. `final`: the last template is the one that Pulumi applies as well. Otherwise another plan
- * follows.
+ * Runs a plan. `final` says that its last template is the one that Pulumi also applies. Otherwise another plan follows.
  */
 export async function rollMembers(
   observation: Observation,
@@ -57,7 +56,7 @@ export async function rollMembers(
     const { to } = planned.rolling;
     const manifest = renderStage(rendering, to, planned.intermediate || !final);
     await guardBootstrap(observation.cluster, to.peer);
-    // Behind a DNS cache, clients would otherwise never see all members accept both schemes.
+    // Wait for DNS, or clients behind a DNS cache would never get to see all members accept both schemes.
     if (servesBoth && to.client !== "bridge") await awaitNames(observation.cluster);
     const history = { rendering, previous, workload: observation.workload };
     const rollback = new Rollback(observation.cluster, manifest, history, journal);
@@ -68,7 +67,7 @@ export async function rollMembers(
   }
 }
 
-/** The observation after a plan, as far as later plans need it. */
+/** Predicts the observation after a plan has run, as far as later plans need it. */
 export function afterPlan(
   observation: Observation,
   { rollingRestarts, members, leader }: Plan,

@@ -7,20 +7,20 @@ import { type LivePod, type LiveWorkload, tolerate } from "../ports";
 import { BOTH_SCHEMES, urlsWith } from "./peer-urls";
 import { awaitNewPod } from "./restart";
 
-/** Restarts members on the former template: those that are down together, and then those that vote one at a time. */
+/** Restarts members on the previous template: first all that are down, together, then the voting ones, one at a time. */
 export class RollbackRestarter {
   /** The uids of the pods that were stopped, by name. */
   private readonly stopped = new Map<string, string>();
 
   constructor(
     private readonly cluster: Cluster,
-    /** With the former template, which has this stage. */
+    /** The workload with the previous template, whose stage is `stage`. */
     private readonly workload: LiveWorkload,
     private readonly stage: Stage,
     private readonly journal: Journal,
   ) {}
 
-  /** Returns the members that have restarted, once the cluster is healthy. */
+  /** Returns the names of the restarted members once the cluster is healthy. */
   async run(mustGoBack: (pod: LivePod) => boolean): Promise<string[]> {
     const { cluster, stopped } = this;
     const back: string[] = [];
@@ -45,18 +45,18 @@ export class RollbackRestarter {
     }
   }
 
-  /** Returns what there is to wait for. */
+  /** Stops the next members. Returns a reason to wait, if there is one. */
   private async stopNext(left: LivePod[], all: LivePod[]): Promise<string | undefined> {
     const { cluster, workload, journal, stopped } = this;
     const down = left.filter((pod) => !mayVote(pod));
     for (const pod of down.length > 0 ? down : (await this.followersFirst(left)).slice(0, 1)) {
-      // Members that are down may be needed for the quorum that a registration takes.
+      // Registration needs a quorum, which may depend on the members that are down, so it may fail for them.
       await (mayVote(pod) ? this.register(pod, all) : this.register(pod, all).catch(tolerate("no-answer")));
       const problem = await tryStop(cluster, { reason: "rollback", pod, workload, journal });
       if (problem) return `${pod.name} cannot restart yet: ${problem}`;
       stopped.set(pod.name, pod.uid);
     }
-    // An etcd that keeps crashing runs at this moment, and the others may not become ready without it.
+    // A crash-looping etcd may be running right now, and the other members may not become ready without it.
     const crashing = left.find(({ name, ready, failure }) => !stopped.has(name) && !ready && !failure?.isSidecar);
     return crashing && `${crashing.name} has not restarted yet`;
   }
@@ -71,7 +71,7 @@ export class RollbackRestarter {
     ];
   }
 
-  /** A member that has served with the new scheme is no longer registered under the former one. */
+  /** Registers both schemes, because a member that has served with the new scheme has lost its old peer URL. */
   private async register({ ordinal, annotations }: LivePod, all: LivePod[]): Promise<void> {
     const { cluster } = this;
     const scheme = peerScheme(this.stage);

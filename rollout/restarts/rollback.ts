@@ -18,12 +18,12 @@ import { RollbackRestarter } from "./rollback-restarts";
 import { takeBack } from "./take-back";
 import { type LiveVersions, refuseNewerRelease } from "./versions";
 
-/** Members have failed on the new template for so long that waiting ends. */
+/** Members have been failing on the new template for so long that the update stops waiting. */
 export class CannotStart extends FatalError {
   constructor(cluster: Cluster, pods: LivePod[]) {
     const first = pods[0]!;
     const names = pods.filter(({ failure }) => failure?.kind === first.failure?.kind).map(({ name }) => name);
-    // Other exits have advice of their own.
+    // `withAdvice` already includes advice for the recognized kinds of exit.
     const remedy = (first.exit ?? "other") === "other" ? `\n${remedyFor(cluster, first.failure!)}` : "";
     super("ETCD_MEMBER_NOT_READY", `${names.join(", ")} cannot start: ${withAdvice(cluster, first)}${remedy}`);
   }
@@ -35,19 +35,19 @@ function hasFailed(pod: LivePod): boolean {
 
 interface RollbackTarget {
   manifest: KubeObject;
-  /** A pod that has served with it. */
+  /** A pod that has served with this template. */
   witness: LivePod;
   members: string[];
 }
 
-/** Gives members that cannot start on a new template the former one, so that a failed update leaves no member down. */
+/** Puts members that cannot start on a new template back on the previous one, so a failed update leaves none down. */
 export class Rollback {
   private readonly failures: FailureWatch;
-  /** The last pod that was seen serving with another template, and whether its etcd was of the new release. */
+  /** The last pod seen serving with another template, and whether it already ran the spec's minor release of etcd. */
   private served: { pod: LivePod; isSameRelease: boolean } | undefined;
   /** The revision of the new template; absent until it is set. */
   private revision: string | undefined;
-  /** Their pods are ready for moments, between two crashes. */
+  /** Members whose sidecar has failed. Their pods are briefly ready between crashes. */
   private readonly withFailedSidecar = new Set<string>();
 
   constructor(
@@ -59,7 +59,7 @@ export class Rollback {
     this.failures = new FailureWatch(cluster);
   }
 
-  /** To be called with each observation once the template is set. Throws `CannotStart` if it is time to go back. */
+  /** Call this with every observation once the template is set. Throws `CannotStart` when it is time to roll back. */
   watch(revision: string, pods: LivePod[], versions?: LiveVersions): void {
     this.revision = revision;
     for (const each of pods)
@@ -82,8 +82,8 @@ export class Rollback {
   }
 
   /**
-   * Goes back if that is safe and may help. Returns the error, with what has become of the members. `leaderless`: the pods that
-   * ran before, if none of them served.
+   * Rolls back if that is safe and may help. Returns the error, extended with what happened to the members.
+   * `leaderless` lists the pods that ran before, if none of them was serving.
    */
   async after(error: unknown, leaderless: LivePod[] = []): Promise<unknown> {
     const isOverdue = error instanceof DeadlineError && !isFailure(error.cause, "unreached");
@@ -123,7 +123,7 @@ export class Rollback {
     const failed = updated.filter(hasFailed);
     const members = [...failed.map(({ name }) => name), ...this.withoutPod(pods)].sort();
     if (!served || members.length === 0) return undefined;
-    // Members that have changed their scheme could not be found if their pods came back with the former one.
+    // Members that have switched schemes would be unreachable if their pods came back with the old scheme.
     const schemeOf = ({ annotations }: LivePod): string => peerScheme(stageOf(annotations) ?? PLAIN);
     if (updated.some((pod) => !failed.includes(pod) && schemeOf(pod) !== schemeOf(served.pod))) return undefined;
     // Once every member has run a newer release, etcd may have migrated the data.
@@ -132,7 +132,7 @@ export class Rollback {
     return { members, witness: served.pod };
   }
 
-  /** The hash in a unit may be that of an earlier list of hosts. Under the last config, a host tells whether it has that unit. */
+  /** A unit's hash may come from an older host list. Read with the previous config, a host reports if it has that unit. */
   private async formerUnit({ uid }: LivePod): Promise<KubeObject | undefined> {
     const { previous } = this.history;
     if (!previous?.hosts) return undefined;
@@ -146,7 +146,7 @@ export class Rollback {
     return platform.recreatesMembers ? all.filter((name) => !pods.some((pod) => pod.name === name)) : [];
   }
 
-  /** Returns the members that have gone back, which include those that begin to fail meanwhile. */
+  /** Returns the members that were rolled back, including any that began to fail during the rollback. */
   private async goBack({ manifest, members, witness }: RollbackTarget): Promise<string[]> {
     const { cluster } = this;
     const { template } = cluster.platform.words;

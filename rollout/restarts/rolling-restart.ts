@@ -28,20 +28,20 @@ import type { Rollback } from "./rollback";
 import { NO_ANSWER_TIMEOUT_MS } from "./version-steps";
 import { type LiveVersions, readVersions, startProblem } from "./versions";
 
-/** A step, and the observation on which it was decided. */
+/** A step, and the observation that it was based on. */
 interface DecidedStep {
   step: RestartAction;
   observed: RestartObservation;
   health: HealthCheck;
 }
 
-/** Carries out one rolling restart: observes the members, decides, does one step, and repeats this until no step is left. */
+/** Runs one rolling restart: observes the members, decides, performs one step, and repeats until no step is left. */
 export class RollingRestarter {
   private readonly target: RestartTarget;
   /** The workload with the new template; absent until that is set. */
   private workload: LiveWorkload | undefined;
   private last: RestartAction | undefined;
-  /** The member from which the leadership was moved last. */
+  /** The member that most recently handed over leadership. */
   private formerLeader: string | undefined;
   /** The member whose new pod is ready. Its restart is complete when the whole cluster is healthy. */
   private restarted: { member: string; startedAt: number } | undefined;
@@ -93,8 +93,9 @@ export class RollingRestarter {
   }
 
   /**
-   * Lets `Rollback` look for members that fail on the new template. Once a member runs on it, this also restarts those that keep
-   * crashing on the old one: the health check fails while they are down, so their turn would never come.
+   * Lets `Rollback` check for members that fail on the new template. Once some member runs on the new template, this
+   * also restarts members that are crash-looping on the old one. They fail the health check, so their turn would never
+   * come.
    */
   private async handleFailingPods(pods: LivePod[], isHeldUp: boolean, versions?: LiveVersions): Promise<void> {
     const { cluster, plan } = this;
@@ -151,7 +152,10 @@ export class RollingRestarter {
     return step.kind === "restart" ? this.restart(step.member, turn) : this.register(step, turn);
   }
 
-  /** Tries a step on the observation that has led to it. It can be blocked for minutes, so each further attempt observes again. */
+  /**
+   * Retries a step until it is done. The first attempt reuses the observation that led to the step. A step can be
+   * blocked for minutes, so every later attempt observes the cluster again.
+   */
   private attempt<T>(
     turn: DecidedStep,
     code: FailureCode,
@@ -187,7 +191,7 @@ export class RollingRestarter {
       );
   }
 
-  /** Registers the member's peer URLs. The call is repeated until it succeeds, because a raft proposal can be dropped. */
+  /** Registers the member's peer URLs. Retries until it succeeds, because a raft proposal can be dropped. */
   private async register(step: RestartAction & { member: string }, turn: DecidedStep): Promise<void> {
     const { cluster, target } = this;
     const { ordinal } = turn.observed.state.members.find(({ name }) => name === step.member)!;
@@ -205,7 +209,7 @@ export class RollingRestarter {
 
   private async moveLeader(step: MoveLeader, turn: DecidedStep): Promise<void> {
     const { member, successor } = step;
-    // A leader whose pod is not ready would never pass the ordinary check.
+    // A leader whose pod is not ready would never pass the usual health check, so check only etcd itself.
     const health = turn.observed.down === member ? votingHealth(this.cluster) : turn.health;
     await this.cluster.wait("ETCD_QUORUM_AT_RISK", `leadership to move from ${member} to ${successor}`, async () => {
       const problem = await moveLeader(health, step, this.journal);
@@ -261,7 +265,7 @@ export class RollingRestarter {
     const { cluster } = this;
     const pod = pods.find((each) => each.name === name && each.uid === uid);
     if (!pod) return { done: "stopped" };
-    // A plan has no handover to the old members of a migration.
+    // The plan has no leader transfer to the old members of a migration, so pass a journal to let `stopMember` do it.
     const journal = cluster.spec.replicas === 1 ? this.journal : undefined;
     return stopMember(cluster, { reason: "rolling-restart", pod, workload: this.workload!, health, journal });
   }

@@ -3,9 +3,9 @@ import type { Observation } from "../cluster";
 import type { LiveWorkload } from "../ports";
 
 /**
- * The spec for restarts that only change the CAs that members trust. If the config also asks for another minor release
- * of etcd, these restarts keep the running release. The last rolling restart changes the release, after the steps that prepare it.
- * `previous`: the spec of the last update.
+ * The spec for restarts that only change which CAs the members trust. If the config also asks for a different minor
+ * release of etcd, these restarts keep the running release. The last rolling restart changes the release, after the
+ * steps that prepare for it. `previous` is the spec of the last update.
  */
 export function runningRelease(
   workload: LiveWorkload | undefined,
@@ -30,7 +30,7 @@ export function imageOf(workload: LiveWorkload | undefined): string | undefined 
   return template?.spec?.containers?.[0]?.image;
 }
 
-/** Whether the member template has this image. Another name for it counts unless somebody has edited the template. */
+/** Whether the member template has this image. A mirrored or pinned name counts, unless somebody edited the template. */
 export function hasImage({ workload, editedBy }: Observation, wanted: string | undefined): boolean {
   return editedBy === "somebody" ? imageOf(workload) === wanted : isSameImage(imageOf(workload), wanted);
 }

@@ -5,8 +5,8 @@ import { imageOf } from "./running-release";
 import { readVersions } from "./versions";
 
 /**
- * The version of etcd in the images of a cluster on Kubernetes; undefined if there is no cluster. The template counts,
- * so that an interrupted upgrade goes on, unless all members that serve have another version.
+ * The etcd version in the images of a cluster on Kubernetes; undefined if there is no cluster. The template's version
+ * wins, so that an interrupted upgrade continues, unless all serving members run a different version.
  */
 export async function deployedVersion(
   { kube }: KubePorts,
@@ -25,7 +25,7 @@ export async function deployedVersion(
   return serving.find((version) => version === wanted) ?? serving[0] ?? wanted;
 }
 
-/** The spec's version, unless all members that answer run another minor release. On hosts, the binary decides that. */
+/** The spec's version, unless all members that answer run a different minor release. On hosts, the binary sets that. */
 export async function reportedVersion(asked: Cluster): Promise<string> {
   const { version } = asked.spec;
   const { cluster, pods } = await observe(asked);

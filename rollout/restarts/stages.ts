@@ -12,16 +12,16 @@ export function sameStage(a: Stage, b: Stage): boolean {
 }
 
 /**
- * The stages of the rolling restarts. Two members are never more than one stage apart.
+ * The stage that each rolling restart leads to, chosen so that no two members are ever more than one stage apart.
  *
- * A single member has no peers: it goes directly to the target, with one interruption instead of two.
+ * A single member has no peers, so it goes directly to the target, with one interruption instead of two.
  */
 export function stagesBetween(running: Stage[], target: Stage, replicas: number): Stage[] {
   const direct = replicas === 1 || running.every((stage) => adjacent(stage, target));
   return direct ? [target] : [between(running, target), target];
 }
 
-/** Both planes are bridged, except one that is on its target already, so that it never serves plaintext without need. */
+/** Bridges both the peer and the client side, except one that is already on target, to avoid needless plaintext. */
 function between(running: Stage[], target: Stage): Stage {
   const stageOf = (plane: keyof Stage) =>
     running.every((stage) => stage[plane] === target[plane]) ? target[plane] : "bridge";

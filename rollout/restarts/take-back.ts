@@ -6,18 +6,18 @@ import type { LivePod } from "../ports";
 import { formerTemplate, type History } from "./former-template";
 import { sameStage } from "./stages";
 
-/** A repair of members without a quorum, whose template does not start. */
+/** A failed repair of a cluster without a quorum: members do not start on the repair's template. */
 interface FailedRepair {
   history: History;
   manifest: KubeObject;
   revision: string;
-  /** The pods that ran before. */
+  /** The pods that ran before the repair. */
   former: LivePod[];
 }
 
 /**
- * Gives the members the template on which they ran. If the network has cost them their quorum, they then recover as soon as it
- * does. Returns whether that template is known.
+ * Restores the template that the members ran before the repair. If they lost their quorum to a network problem, they
+ * then recover as soon as the network does. Returns whether that template is known.
  */
 export async function takeBack(cluster: Cluster, repair: FailedRepair): Promise<boolean> {
   const manifest = templateBefore(cluster, repair);
@@ -28,7 +28,7 @@ export async function takeBack(cluster: Cluster, repair: FailedRepair): Promise<
   const workload = await awaitTemplate(cluster);
   await cluster.wait("ETCD_MEMBER_NOT_READY", "the members to run again", async () => {
     const pods = await cluster.pods();
-    // One that runs with the new template keeps it.
+    // A member that is running on the new template keeps it.
     for (const pod of pods.filter((each) => each.revision === repair.revision && !each.running && !each.terminating))
       await tryStop(cluster, { reason: "rollback", pod, workload });
     const runs = ({ name }: LivePod): boolean =>
@@ -39,7 +39,9 @@ export async function takeBack(cluster: Cluster, repair: FailedRepair): Promise<
   return true;
 }
 
-/** Another stage would need other peer URLs, and another release of etcd may have migrated the data. */
+/**
+ * Requires the same stage and release: another stage needs other peer URLs, and another release may have migrated data.
+ */
 function templateBefore({ spec }: Cluster, { history, manifest, former }: FailedRepair): KubeObject | undefined {
   const { previous, workload } = history;
   if (previous && minorOf(previous.version) !== minorOf(spec.version)) return undefined;

@@ -1,6 +1,6 @@
 import { pickSuccessor } from "../members";
 
-/** The order of members within a rolling restart. */
+/** What determines a member's place in the order of a rolling restart. */
 
 interface Candidate {
   name: string;
@@ -11,9 +11,9 @@ interface Candidate {
 type Voter = Candidate & { voter: boolean; createdAt?: number | undefined };
 
 /**
- * The members that are registered under both schemes before the template changes the scheme of peer URLs. There are so
- * many that they and any one other voter form a majority. Then the members find a leader even if every pod is recreated
- * from the new template before its turn: every member can reach the registered ones, and these can reach every member.
+ * The members to register under both schemes before the template changes the peer URL scheme. There are enough of them
+ * to form a majority with any one other voter. The cluster can then elect a leader even if every pod is recreated from
+ * the new template before its turn: every member can reach the registered members, and they can reach every member.
  *
  * Members that are down do not count.
  */
@@ -42,7 +42,7 @@ function inRestartOrder<M extends Candidate>(members: M[], leader: string | unde
   return [...members].sort((a, b) => turn(a) - turn(b) || b.ordinal - a.ordinal);
 }
 
-/** The member that takes over from the leader. In a rolling restart of pods, that is the one which restarted first. */
+/** The next leader. In a rolling restart of pods, this is the member that restarted first. */
 export function transferee<M extends Voter>(members: M[], leader: string): M | undefined {
   return pickSuccessor(members.filter((member) => member.name !== leader && member.voter));
 }

@@ -35,14 +35,14 @@ export async function prepareVersion(
   return after;
 }
 
-/** How long to wait for an answer of a cluster that this update has not changed, in milliseconds. */
+/** How long to wait for an answer from a cluster that this update has not changed, in milliseconds. */
 export const NO_ANSWER_TIMEOUT_MS = 30_000;
 
-/** Each look asks every member, so the pause is longer than the default. */
+/** Each poll queries every member, so the interval is longer than the default. */
 const POLL = { intervalMs: 500 };
 
 /**
- * Finishes a change of version after the restarts. This includes steps that could not be planned before, because no member
+ * Finishes a version change after the restarts. This includes steps that could not be planned earlier because no member
  * answered.
  */
 export async function settleVersion(cluster: Cluster, planned: VersionStep[], journal: Journal): Promise<void> {
@@ -58,7 +58,7 @@ async function askVersions(cluster: Cluster): Promise<LiveVersions> {
   return readVersions(cluster, await cluster.pods());
 }
 
-/** The members' versions as soon as one reports its own: the only member may be away for a moment. */
+/** Returns the members' versions as soon as any member reports one. The only member may be briefly unavailable. */
 export async function awaitAnswer(cluster: Cluster): Promise<LiveVersions | undefined> {
   const look = async () => {
     const live = await askVersions(cluster);
@@ -69,7 +69,7 @@ export async function awaitAnswer(cluster: Cluster): Promise<LiveVersions | unde
     .catch((error) => void overdue(error));
 }
 
-/** Waits for the members' versions: without an answer, no member may be restarted with another minor release. */
+/** Waits for the members' versions. Without them, no member may restart with a different minor release. */
 function awaitVersions(cluster: Cluster, from: string | undefined): Promise<LiveVersions> {
   const look = async () => {
     const live = await askVersions(cluster);
@@ -87,7 +87,7 @@ async function perform(cluster: Cluster, steps: VersionStep[], journal: Journal)
   }
 }
 
-/** Throws `FatalError` if a restarted member would not start with the spec's version, as the running members report theirs. */
+/** Throws `FatalError` if the versions of the running members show that a member could not start with the spec's. */
 export async function refuseVersion({ cluster, pods }: Observation, plan: Plan): Promise<void> {
   if (!restarts(plan)) return;
   const [problem] = versionProblems(cluster.spec, await readVersions(cluster, pods));
@@ -142,8 +142,8 @@ async function downgrade(cluster: Cluster, live: LiveVersions, to: Minor): Promi
 }
 
 /**
- * Makes every member write a snapshot. etcd has no call for this, but members write one when a downgrade is enabled. So
- * the downgrade to 3.5 is enabled and then cancelled. No member of 3.5 starts in between, so the cluster returns to 3.6
+ * Makes every member write a snapshot. etcd has no API for this, but members write one when a downgrade is enabled. So
+ * this enables the downgrade to 3.5 and then cancels it. No 3.5 member starts in between, so the cluster returns to 3.6
  * within seconds.
  */
 function snapshot(cluster: Cluster): ReasonOf {
@@ -151,8 +151,8 @@ function snapshot(cluster: Cluster): ReasonOf {
   return async (live) => {
     const enabled = downgradeOf(live);
     if (!written && enabled !== "3.5") return setDowngrade(cluster, "3.5");
-    // The whole cluster has followed the downgrade, so every member has written a snapshot. The members' count of
-    // snapshots is no proof: it restarts at 0 with the process.
+    // Once the whole cluster has followed the downgrade, every member has written a snapshot. The members' snapshot
+    // counters prove nothing, because they reset to 0 when the process restarts.
     written ||= clusterRelease(live) === "3.5";
     if (!written) return "not every member has written a snapshot";
     if (enabled !== undefined) return setDowngrade(cluster, undefined);

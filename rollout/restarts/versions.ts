@@ -20,7 +20,9 @@ export interface LiveVersions {
   silent: string[];
 }
 
-/** Asks every member for its versions. A member without an answer or a pod is in `silent`, and is no error. */
+/**
+ * Queries every member's versions. A member that has no pod or does not answer is listed in `silent`, without an error.
+ */
 export async function readVersions(cluster: Cluster, pods: LivePod[]): Promise<LiveVersions> {
   const names = Array.from({ length: cluster.spec.replicas }, (_, ordinal) => memberName(cluster.spec, ordinal));
   const answers = await Promise.all(
@@ -44,13 +46,13 @@ export interface VersionPlan {
 
 const NOTHING: VersionPlan = { before: [], after: [] };
 
-/** An interrupted update may have left a downgrade enabled, which nobody sees while no member answers. */
+/** An interrupted update may have left a downgrade enabled, which cannot be detected while no member answers. */
 const ASK: VersionPlan = { before: [], after: [{ kind: "version-ask" }] };
 
 /** A new cluster has this version until its leader has reached every member, which a DNS cache can delay. */
 const UNDECIDED = "3.0";
 
-/** Plans the steps of a change of version. `restarts`: whether members will be restarted with the spec's version. */
+/** Plans the steps of a version change. `restarts` says whether members will restart with the spec's version. */
 export function planVersions({ version }: EtcdSpec, live: LiveVersions, restarts: boolean): VersionPlan {
   if (live.members.length === 0) return restarts ? NOTHING : ASK;
   const target = minorOf(version);
@@ -67,7 +69,7 @@ export function planVersions({ version }: EtcdSpec, live: LiveVersions, restarts
   return { before, after: arrives && differs ? [{ kind: "version-settle", to: target }] : [] };
 }
 
-/** The release to which a downgrade is enabled. */
+/** The target release of the enabled downgrade, if any. */
 export function downgradeOf({ members }: LiveVersions): Minor | undefined {
   const [to] = members.flatMap(({ downgradeTo }) => (downgradeTo === undefined ? [] : [downgradeTo]));
   return to === undefined ? undefined : minorOf(to);
@@ -80,8 +82,9 @@ export function clusterRelease({ members }: LiveVersions): Minor | undefined {
 }
 
 /**
- * The cluster version now or in a few seconds. The cluster follows its oldest member by itself, unless a downgrade is
- * enabled. A downgrade to another release than `target` does not count, because the update cancels it first.
+ * The cluster version now, or as it will be in a few seconds. The cluster follows its oldest member automatically,
+ * unless a downgrade is enabled. A downgrade to a release other than `target` is ignored, because the update cancels it
+ * first.
  */
 export function expectedRelease(live: LiveVersions, target: Minor): Minor {
   const [oldest] = live.members.map(({ server }) => minorOf(server)).sort((a, b) => minorsBetween(b, a));
@@ -90,9 +93,9 @@ export function expectedRelease(live: LiveVersions, target: Minor): Minor {
 }
 
 /**
- * Why a member must not be started with the spec's version now; undefined if it may. While an upgrade is being
- * reverted, every pod may be recreated from the newer template; the cluster version then rises, and older members
- * cannot join. `answerDeadline` (monotonic): how long to wait for a member that reports its version.
+ * Why a member must not start with the spec's version now; undefined if it may. While an upgrade is being reverted,
+ * every pod may be recreated from the newer template. The cluster version then rises, and older members cannot join.
+ * `answerDeadline` is the monotonic time until which to wait for a member to report its version.
  */
 export function startProblem(
   cluster: Cluster,
@@ -111,19 +114,19 @@ export function startProblem(
   return `the cluster has moved to etcd ${release} in the meantime, and a member with ${target} would not start: run the update again`;
 }
 
-/** Whether members of that release need a downgrade: otherwise they would not start, or not with the present data. */
+/** Whether members on `target` need a downgrade first. Without one they would not start, or not with the current data. */
 function mustDowngrade(live: LiveVersions, target: Minor): boolean {
   if (isNewerMinor(expectedRelease(live, target), target)) return true;
   return live.members.some(({ storage }) => storage !== undefined && isNewerMinor(minorOf(storage), target));
 }
 
 /**
- * Before 3.7.4, etcd 3.7 cannot read the log entries that members of 3.5 write when they start, and a member reads all entries
- * after its last snapshot. Having written a snapshot proves nothing: 3.6 also writes one early in the replay of its log.
+ * Before 3.7.4, etcd 3.7 cannot read the log entries that 3.5 members write at startup, and a member reads all entries
+ * after its last snapshot. Having written a snapshot proves nothing: 3.6 also writes one early while replaying its log.
  */
 export function needsSnapshot({ members, silent }: LiveVersions, target: Minor): boolean {
   if (target !== "3.7" || !members.every(isOf36)) return false;
-  // The step needs every member, so it must not block the repair of an upgrade that has stopped at its first one.
+  // The step needs every member, so it must not block the repair of an upgrade that stalled at its first member.
   return silent.length === 0 || members.some(({ snapshots }) => snapshots === 0);
 }
 
@@ -132,14 +135,14 @@ function isOf36({ server }: MemberVersions): boolean {
 }
 
 /**
- * Throws `FatalError` if a member that has the spec's image runs a newer minor release than the spec says. Nothing has
- * prepared the cluster for that, and once every member runs it, only a downgrade leads back.
+ * Throws `FatalError` if a member with the spec's image runs a newer minor release than the spec says. The cluster has
+ * not been prepared for that release, and once every member runs it, the only way back is a downgrade.
  */
 export function refuseNewerRelease({ version, image, hosts }: EtcdSpec, updated: LivePod[], live: LiveVersions): void {
   const found = live.members.find(
     ({ name, server }) => isNewerMinor(minorOf(server), minorOf(version)) && updated.some((pod) => pod.name === name),
   );
-  // On hosts, the binary decides the release.
+  // On hosts, the binary determines the release.
   if (!found || hosts) return;
   throw new FatalError(
     "ETCD_VERSION_MISMATCH",
@@ -177,8 +180,8 @@ export function versionProblems({ version }: EtcdSpec, live: LiveVersions): Code
 }
 
 /**
- * Problem if the minor release changes, but no member reports its version. `from`: the version of the last update. The
- * way back to that version stays open, because a change of version may be what broke the members.
+ * Reports a problem if the minor release changes while no member reports its version. Going back to `from`, the version
+ * of the last update, is allowed, because a version change may be what broke the members.
  */
 export function silenceProblem({ version }: EtcdSpec, live: LiveVersions, from: string | undefined): CodedProblem[] {
   if (live.members.length > 0 || from === undefined || minorOf(from) === minorOf(version)) return [];
@@ -193,7 +196,7 @@ export function silenceProblem({ version }: EtcdSpec, live: LiveVersions, from: 
   ];
 }
 
-/** Notes of a preview on the consequences of a change of version. */
+/** Preview notes on the consequences of a version change. */
 export function versionNotes(spec: EtcdSpec, live: LiveVersions, restarts: boolean): string[] {
   const { version } = spec;
   const running = [...new Set(live.members.map(({ server }) => server))].sort();
@@ -204,7 +207,7 @@ export function versionNotes(spec: EtcdSpec, live: LiveVersions, restarts: boole
   return [`etcd ${running.join(", ")} -> ${version}${storageChange(live, target)}${consequence(live, target)}`];
 }
 
-/** Members of 3.5 do not report the format of their data. */
+/** etcd 3.5 members do not report their storage version. */
 function storageChange({ members }: LiveVersions, target: Minor): string {
   const now = [...new Set(members.map(({ storage, server }) => minorOf(storage ?? server)))].sort();
   return now.every((each) => each === target) ? "" : `, storage version ${now.join(", ")} -> ${target}`;

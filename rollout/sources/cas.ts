@@ -5,8 +5,8 @@ import type { LookUp } from "./source";
 import { sourceOf } from "./sources";
 
 /**
- * What the trust bundle will hold in the end: the CAs of the certificates, and those that the spec names.
- * Undefined as soon as one is not known. `ca`: the cluster's own CA, if it exists; `lookUp` finds the CA of an issuer.
+ * The final trust bundle: the CAs of the certificates, plus the CAs that the spec lists. Undefined if any of them is
+ * unknown. `ca` is the cluster's own CA, if it exists. `lookUp` finds the CA of an issuer.
  */
 export async function settledBundle(
   cluster: Cluster,

@@ -4,7 +4,7 @@ import type { Right } from "../ports";
 /** Verbs that Pulumi needs to create an object by server-side apply, to change it, and to wait until it is deleted. */
 export const OBJECT = ["get", "list", "watch", "create", "patch", "delete"];
 
-/** Rights that only clusters with certificates from cert-manager need. */
+/** Permissions that only clusters with certificates from cert-manager need. */
 export function certManagerRights(spec: EtcdSpec): Right[] {
   const here = (resource: string, verbs: string[]) =>
     verbs.map((verb) => ({ group: "cert-manager.io", resource, verb, namespace: spec.namespace }));
@@ -18,7 +18,7 @@ export function certManagerRights(spec: EtcdSpec): Right[] {
   ];
 }
 
-/** Rights to create and delete an issuer with its CA. */
+/** Permissions to create and delete an issuer with its CA. */
 export function ownIssuerRights({ namespace, kind }: IssuerSpec): Right[] {
   const all = (resource: string): Right[] => OBJECT.map((verb) => ({ group: "cert-manager.io", resource, verb }));
   const here = [
@@ -34,7 +34,7 @@ export function ownIssuerRights({ namespace, kind }: IssuerSpec): Right[] {
   ];
 }
 
-/** Issuers of a kind that the spec does not name need no right: they are only read to improve an error. */
+/** Issuer kinds that the spec does not use need no permission: they are read only to improve an error message. */
 function issuerRights({ namespace, tls }: EtcdSpec): Right[] {
   const kinds = new Set((tls?.certificates ?? []).map(({ issuerRef: ref }) => ref && `${ref.apiGroup} ${ref.kind}`));
   return [

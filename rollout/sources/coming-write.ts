@@ -8,13 +8,15 @@ import type { PlanStep } from "../plan";
 export type Write = "certificate" | "metadata" | undefined;
 
 interface Predicted {
-  /** Those of the source of certificates. */
+  /** The steps planned by the certificate source. */
   steps: PlanStep[];
   /** See `UpdateRequest`. */
   leaves: Record<string, string> | undefined;
 }
 
-/** For a preview: what the update will have written to a certificate's Secret. It compares with the cluster, not with the last config. */
+/**
+ * Predicts what the update will write to a certificate's Secret, by comparing with the cluster and not the last config.
+ */
 export async function comingWrite(cluster: KubeCluster, leaf: LeafSpec, { steps, leaves }: Predicted): Promise<Write> {
   const alias = leaf.sameAs ?? leaf.alias;
   const material = await cluster.secret(leaf.secretName);

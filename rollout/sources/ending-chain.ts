@@ -16,19 +16,19 @@ import { peekIssuer } from "./issuer-ca";
 import { issueOnce } from "./probes";
 
 /*
- * cert-manager renews a leaf by the leaf's own dates, so its chain may expire first. A reissue restarts applications, and helps
- * only once the issuer has a chain that lasts longer.
+ * cert-manager renews a certificate by its own dates, so a CA in its chain may expire first. Reissuing restarts
+ * applications, and helps only once the issuer has a longer-lived chain.
  */
 
-/** An issuer whose CA cannot be read is asked at most this long before a CA expires. */
+/** An issuer whose CA cannot be read is asked for a test certificate only once a CA is this close to expiring. */
 const ASK_MS = 30 * 86_400_000;
 
 interface Ending {
   ca: X509Certificate;
-  /** Whether it comes with the leaf, so that a reissue can replace it. */
+  /** Whether the CA is in the served chain, so that reissuing the certificate can replace it. */
   isServed: boolean;
   ref: IssuerRef;
-  /** The chain that the issuer signs with now, PEM; absent if it must be asked. */
+  /** The chain that the issuer currently signs with (PEM); absent if only a test certificate can show it. */
   offered?: string;
 }
 
@@ -50,16 +50,16 @@ async function findEnding(
   return endOf(ca) - now < ASK_MS ? ending : undefined;
 }
 
-/** Whether a CA of the trust bundle expires soon, and only its issuer can tell whether it was renewed. */
+/** Whether a CA in the trust bundle expires soon, and only its issuer can tell whether it was renewed. */
 export async function hasEndingAnchor(cluster: KubeCluster, bundle: string): Promise<boolean> {
   const all = await Promise.all(ownCertificates(cluster.spec.tls).map((leaf) => findEnding(cluster, leaf, bundle)));
   return all.some((ending) => ending && ending.offered === undefined && isAmong(ending.ca, bundle));
 }
 
-/** Finds the leaves whose issuer has renewed an intermediate CA. `bundle`: the CAs that stay, PEM. */
+/** Finds the certificates whose issuer has renewed an intermediate CA. `bundle` is the final trust bundle (PEM). */
 export class RenewedChains {
   private readonly asked = new Map<string, Promise<boolean>>();
-  /** The probes of one issuer have the same name. */
+  /** Probes run one at a time, because those for the same issuer can have the same name. */
   private lastProbe: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -67,14 +67,14 @@ export class RenewedChains {
     private readonly bundle: string,
   ) {}
 
-  /** Whether the leaf will be reissued, or the step that finds out. */
+  /** Whether the certificate will be reissued, or the step that finds out. */
   async predict(leaf: LeafSpec): Promise<boolean | PlanStep> {
     const ending = await findEnding(this.cluster, leaf, this.bundle);
     if (!ending?.isServed) return false;
     return ending.offered === undefined ? askStep(ending) : this.outlasts(ending.offered, ending);
   }
 
-  /** Why the leaf must be reissued; undefined if it stays. */
+  /** Why the certificate must be reissued; undefined if it need not be. */
   async cause(leaf: LeafSpec, journal: Journal): Promise<string | undefined> {
     const ending = await findEnding(this.cluster, leaf, this.bundle);
     if (!ending?.isServed) return undefined;
@@ -100,7 +100,7 @@ export class RenewedChains {
   }
 
   private async ask(leaf: LeafSpec, ending: Ending, journal: Journal): Promise<boolean> {
-    // Vault refuses a certificate that would outlive its CA, which must not keep updates from everything else.
+    // Vault refuses a certificate that would outlive its CA. That must not block the rest of the update.
     const probe = await issueOnce(this.cluster, { ...leaf, issuerRef: ending.ref }).catch(failedStep);
     journal.note(askStep(ending), "CertificateSynced");
     const problem =

@@ -6,10 +6,10 @@ import { certificatesOf } from "../x509";
 const KEYS = { certificate: "tls.crt", key: "tls.key", ca: "ca.crt" } as const;
 const LACKS = { certificate: "certificate", key: "private key", ca: "CA" } as const;
 
-/** A Secret of `tls.secrets`, written anew. */
+/** The files of a Secret in `tls.secrets`, parsed and re-encoded. */
 export interface GivenFiles {
   material: SecretMaterial & { ca: string };
-  /** What `ca.crt` has instead of certificates. That matters only if the CA is nowhere else. */
+  /** Set if `ca.crt` holds something other than certificates. That matters only if the CA is not found elsewhere. */
   caFault?: RuleAndFix;
 }
 

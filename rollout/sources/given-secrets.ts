@@ -22,7 +22,7 @@ const CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 
 const LAYOUT = "tls.crt, tls.key and ca.crt, the layout of cert-manager's Secrets";
 
-/** The existing Secrets of `tls.secrets`, which somebody else maintains, with the alias of their certificate. */
+/** The Secrets in `tls.secrets`, which somebody else maintains, each with the alias of its certificate. */
 function given(spec: EtcdSpec): { alias: Alias; secretName: string }[] {
   const entries = Object.entries(spec.tls?.secrets ?? {}) as [Alias, string][];
   return entries.map(([alias, secretName]) => ({ alias, secretName }));
@@ -51,7 +51,7 @@ export async function checkGivenSecrets(cluster: KubeCluster): Promise<CodedProb
   return found.flat();
 }
 
-/** As `checkGivenSecrets`. Throws `Refusal`. */
+/** Like `checkGivenSecrets`, but throws `Refusal`. */
 export async function assertGivenSecrets(cluster: KubeCluster): Promise<void> {
   refuse(await checkGivenSecrets(cluster));
 }
@@ -98,9 +98,9 @@ function wrongWith(
 
 /**
  * DNS names that clients or peers verify and the certificate lacks. For clients, a wildcard covers the members. Peers
- * need each exact name: a member compares the address of an incoming connection with the peer's certificate. It
- * resolves exact names for this, but compares a wildcard only with the reverse DNS name of the address, which DNS may
- * not have until half a minute after a restart.
+ * need each exact name, because a member checks the address of an incoming connection against the peer's certificate.
+ * It resolves exact names for this, but matches a wildcard only against the address's reverse DNS name, which may be
+ * missing for half a minute after a restart.
  */
 function lackingNames(leaf: X509Certificate, alias: Alias, spec: EtcdSpec): string[] {
   const members = Array.from({ length: spec.replicas }, (_, ordinal) => memberHost(spec, ordinal));
@@ -169,7 +169,7 @@ export async function readGiven(cluster: KubeCluster, alias: Alias): Promise<Sec
   );
 }
 
-/** The copy that members and clients mount, with the present content of the original. */
+/** The copy that members and clients mount, with the current content of the original. */
 export async function wantedCopy(cluster: KubeCluster, alias: Alias): Promise<LeafSecret> {
   const { spec } = cluster;
   const copy = certificateOf(spec.tls, alias);
@@ -183,8 +183,8 @@ export async function wantedCopy(cluster: KubeCluster, alias: Alias): Promise<Le
 }
 
 /**
- * Updates a copy. Throws `FatalError` if the members would not accept the leaf: the Secret has changed since the trust
- * bundle was widened, and the next update starts with its CA.
+ * Updates the copy of a supplied Secret. Throws `FatalError` if the members would not accept the certificate. In that
+ * case the Secret changed after the trust bundle was extended, and the next update starts by adding its CA.
  */
 export async function copyGiven(cluster: KubeCluster, alias: Alias): Promise<LeafSecret> {
   const { spec } = cluster;

@@ -29,10 +29,10 @@ import { certificatesFrom } from "./issuers";
 import { proveRequests } from "./prove-requests";
 
 /**
- * Lets an issuer sign throwaway certificates, and returns the issuer's CA, PEM. If the issuer cannot issue, this fails
+ * Has an issuer sign test certificates, and returns the issuer's CA (PEM). If the issuer cannot issue, this fails
  * before anything that members use has changed.
  *
- * `further`: CAs that are trusted anyway. An issuer that returns no CA is accepted if one of these has signed the
+ * `further` holds CAs that are trusted anyway. An issuer that returns no CA is accepted if one of them signed the
  * certificate.
  */
 export async function learnCa(
@@ -50,7 +50,7 @@ export async function learnCa(
     cluster,
     certificates.map((each) => ({ ...each, issuerRef: ref })),
   );
-  // That is usually the server's, which has the usages of all others.
+  // The first is usually the server certificate, which has the usages of all the others.
   const { material } = first!;
   refuse(forbiddenNames(spec, ref, certificates, { ...material, ca: `${orEmpty(material.ca)}\n${further}` }));
   for (const proof of [first!, ...others]) onIssued?.(proof.request, proof.material);
@@ -86,7 +86,7 @@ function checkedCa(certificate: string, caFile: string, ref: IssuerRef, further:
   );
 }
 
-/** `isTrusted`: the issuer's certificates are accepted anyway, so that its ca.crt needs no certificate. */
+/** `isTrusted` says that the issuer's certificates are accepted anyway, so its ca.crt need not contain a certificate. */
 function returnedCa(file: string, issuer: string, isTrusted: boolean): string {
   const pem = orFault(() => readCas(file));
   if (typeof pem === "string") return pem;
@@ -110,15 +110,15 @@ function withRoot(ca: string, issuer: SecretMaterial | undefined): string {
   return [ca, ...fitting.map((root) => root.toString())].join("\n");
 }
 
-/** `checkedCa` says what is wrong with a file that cannot be read. */
+/** Ignores an unreadable file, which `checkedCa` reports. */
 function orEmpty(caFile = ""): string {
   const pem = orFault(() => readCas(caFile));
   return typeof pem === "string" ? pem : "";
 }
 
-/** Throws `Refusal` if the CA of an issuer can be read, and may not sign the names of the spec. Changes nothing. */
+/** Throws `Refusal` if an issuer's CA is readable and is not permitted to sign the spec's names. Changes nothing. */
 export async function assertPermittedNames({ ports, spec }: KubeCluster, ref: IssuerRef): Promise<void> {
-  // The constraints of a CA also bind one that the update creates below it.
+  // A CA's name constraints also apply to an intermediate that the update creates below it.
   for (const each of [ref, spec.tls?.issuer?.issuerRef]) {
     const seen = each && (await peekIssuer(ports, spec.namespace, each));
     if (seen) return refuse(forbiddenNames(spec, each, certificatesFrom(spec, ref), seen));
@@ -130,7 +130,7 @@ function aliasOf({ alias }: LeafSpec): LeafAlias {
 }
 
 /**
- * Reads the CA of an issuer without asking the issuer: CA issuers of cert-manager name the Secret with their CA.
+ * Reads an issuer's CA without requesting a certificate, from the Secret that a cert-manager CA issuer names. Returns
  * `undefined` for other issuers, or if the user may not read the Secret. Changes nothing, so previews can use it.
  */
 export async function peekCa(ports: KubePorts, namespace: string, ref: IssuerRef): Promise<string | undefined> {
@@ -152,16 +152,16 @@ export async function peekIssuer(
   try {
     const secret = await caSecretOf(ports, namespace, ref);
     const seen = secret && (await ports.kube.secretMaterial(secret.namespace, secret.name));
-    // An unreadable block throws here, not in the middle of a preview.
+    // Parse now, so that an unreadable PEM block throws here and not in the middle of a preview.
     if (seen) certificatesOf(`${seen.certificate}\n${seen.ca ?? ""}`);
     return seen;
   } catch (error) {
-    // Missing rights and unreadable files are no error: the update then asks the issuer.
+    // Missing permissions and unreadable files are not errors: the update then requests a test certificate.
     return void expected(error, "forbidden", "invalid");
   }
 }
 
-/** The Secret with the CA of a CA issuer of cert-manager; `undefined` for other issuers. */
+/** The Secret that holds the CA of a cert-manager CA issuer; `undefined` for other issuers. */
 export async function caSecretOf(
   ports: KubePorts,
   namespace: string,
@@ -175,8 +175,8 @@ export async function caSecretOf(
 }
 
 /**
- * The first name of these certificates that the name constraints of an issuer's CAs forbid. `signed`: the issuer's own
- * certificate, or one that it has signed.
+ * Reports the first name in these certificates that the name constraints of an issuer's CAs forbid. `signed` is the
+ * issuer's own certificate, or one that it has signed.
  */
 function forbiddenNames(spec: EtcdSpec, ref: IssuerRef, leaves: LeafSpec[], signed: SecretMaterial): CodedProblem[] {
   const anchors = certificatesOf(signed.ca ?? "").filter((ca) => chainsTo(signed.certificate, ca.toString()));

@@ -22,7 +22,7 @@ export async function issuerOutages(cluster: Cluster): Promise<IssuerOutage[]> {
   return (await Promise.all(found)).flat();
 }
 
-/** The outages that do not hold an update up, because the certificates of their issuers can stay as they are. */
+/** The outages that do not block an update, because those issuers' certificates can stay as they are. */
 export async function toleratedOutages(cluster: Cluster, previous?: EtcdSpec): Promise<IssuerOutage[]> {
   const outages = await issuerOutages(cluster);
   if (outages.length === 0 || !isOnKubernetes(cluster)) return [];
@@ -31,11 +31,11 @@ export async function toleratedOutages(cluster: Cluster, previous?: EtcdSpec): P
   const canStay = async (leaf: LeafSpec): Promise<boolean> =>
     !rotated.includes(leaf) && (await isAsRequested(cluster, leaf, previous)) && isUsable(cluster, leaf);
   const stay = await Promise.all(outages.map(({ ref }) => Promise.all(certificatesFrom(spec, ref).map(canStay))));
-  // Without a certificate of the issuer, nothing tells its CA.
+  // Without a certificate from the issuer, there is no way to know its CA.
   return outages.filter((_, index) => stay[index]!.length > 0 && stay[index]!.every(Boolean));
 }
 
-/** The problems of the issuers that an update cannot do without. */
+/** Problems with the issuers that the update cannot do without. */
 export async function blockingIssuerProblems(cluster: KubeCluster, previous?: EtcdSpec): Promise<CodedProblem[]> {
   const problems = await issuerProblems(cluster);
   if (problems.length === 0) return [];
@@ -48,7 +48,7 @@ export async function keptCertificates(cluster: KubeCluster): Promise<LeafSpec[]
   return (await toleratedOutages(cluster)).flatMap(({ ref }) => certificatesFrom(cluster.spec, ref));
 }
 
-/** What stands in for the answer of an issuer that cannot be asked: the CAs of the certificates that it has issued, PEM. */
+/** Stands in for the CA of an unavailable issuer: returns the CAs of the certificates that it has already issued (PEM). */
 export async function presentCa(cluster: KubeCluster, ref: IssuerRef): Promise<string> {
   const trusted = certificatesOf((await readBundle(cluster)) ?? "").map(String);
   const cas = certificatesFrom(cluster.spec, ref).map(async ({ secretName }) => {
@@ -67,7 +67,7 @@ export function outageText({ problem: { path, rule } }: IssuerOutage): string {
   return `${path}: ${rule}. No certificate is renewed, and no CA leaves the trust bundle, until you repair it or name another issuer`;
 }
 
-/** Whether the live Certificate is that of the spec, and issued. It stays Ready while a renewal hangs. */
+/** Whether the live Certificate matches the spec and is issued. It stays Ready while a renewal is stuck. */
 async function isAsRequested(cluster: KubeCluster, { alias }: LeafSpec, previous?: EtcdSpec): Promise<boolean> {
   const name = certificateName(cluster.spec, alias);
   const specIn = (spec: EtcdSpec): KubeObject["spec"] =>
@@ -75,7 +75,7 @@ async function isAsRequested(cluster: KubeCluster, { alias }: LeafSpec, previous
   const live = await cluster.get(CERT_MANAGER, "Certificate", name);
   const [wanted, former] = [specIn(cluster.spec), previous && specIn(previous)];
   if (!live || !isReady(live) || !contains(live.spec, wanted)) return false;
-  // A field that the config has lost is still in the live object.
+  // A field that was removed from the config is still in the live object.
   return !former || contains(wanted, former) || !contains(live.spec, former);
 }
 
@@ -84,7 +84,7 @@ async function isUsable(cluster: KubeCluster, leaf: LeafSpec): Promise<boolean> 
   if (!material) return false;
   const cas = unionOfKnown(await readBundle(cluster), signerOf(material)) ?? "";
   const now = cluster.ports.clock.now();
-  // An overdue renewal follows from the outage, and the certificate serves until it expires.
+  // Ignore an overdue renewal: the outage explains it, and the certificate works until it expires.
   const fault =
     checkMaterial(material, leaf, cas, now) ?? staleness(material, { ...leaf, renewBefore: "1s" }, cas, now);
   return (fault ?? (await lifetimeFault(cluster, leaf, material))) === undefined;

@@ -14,7 +14,7 @@ export async function issuerProblems(cluster: KubeCluster): Promise<CodedProblem
     const { issuer, issuerRef } = spec.tls ?? {};
     return [issuer ? noCertManager("tls.issuer") : noCertManager("tls.issuerRef", issuerRef?.name)];
   }
-  // The update creates it: see own-issuer.ts.
+  // The update creates this issuer itself: see own-issuer.ts.
   if (spec.tls?.issuer) return [];
   const problems = await Promise.all(distinctIssuers(spec).map((found) => checkIssuer(cluster, found)));
   return problems.flat();
@@ -84,8 +84,8 @@ async function missingIssuer(
 }
 
 /**
- * Namespaces with an Issuer of this name, as a hint for the error. Without the right to read other namespaces, there is
- * no hint.
+ * Namespaces with an Issuer of this name, as a hint for the error. Without permission to read other namespaces, there
+ * is no hint.
  */
 async function issuerNamespaces(ports: KubePorts, name: string): Promise<string[]> {
   const all =

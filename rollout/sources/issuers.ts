@@ -5,7 +5,7 @@ export function issuersOf(spec: EtcdSpec): IssuerRef[] {
   return distinctIssuers(spec).map(({ ref }) => ref);
 }
 
-/** The config path that names one of these. */
+/** The config path that names this issuer. */
 export function issuerPath(spec: EtcdSpec, issuer: IssuerRef): string {
   return distinctIssuers(spec).find(({ ref }) => JSON.stringify(ref) === JSON.stringify(issuer))!.path;
 }

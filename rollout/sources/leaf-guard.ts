@@ -5,8 +5,9 @@ import { learnCa, peekCa } from "./issuer-ca";
 import { issueOnce } from "./probes";
 
 /**
- * Runs before every change that makes cert-manager issue a leaf: a leaf that members accept may be replaced only by one
- * that they accept as well. The issuer's present CA is read from its Secret, or learned from a throwaway certificate.
+ * Runs before every change that makes cert-manager issue a certificate. A certificate that members accept may be
+ * replaced only by one that they also accept. The issuer's current CA is read from its Secret, or discovered with a
+ * test certificate.
  */
 export class LeafGuard {
   private readonly known = new Map<string, Promise<string>>();
@@ -15,9 +16,7 @@ export class LeafGuard {
 
   constructor(private readonly cluster: KubeCluster) {}
 
-  /**
-   * Throws `FatalError` if the next leaf of this certificate would be refused by members that accept the present one.
-   */
+  /** Throws `FatalError` if members that accept the current certificate would reject the next one. */
   async demand(leaf: LeafSpec): Promise<void> {
     const { secretName, issuerRef: ref } = leaf;
     this.started ??= this.readStarted();
@@ -27,7 +26,7 @@ export class LeafGuard {
     const now = this.cluster.ports.clock.now();
     const strange = started.flatMap((bundle) => refusedCas(ca, bundle, now));
     if (strange.length === 0) return;
-    // An issuer may return further CAs, which do not sign.
+    // An issuer may return additional CAs that it does not sign with.
     if (certificatesOf(ca).length > 1 && isAccepted(await this.nextLeaf(leaf, ref), started, now)) return;
     throw new FatalError(
       "ETCD_PARTIAL_UPDATE",
@@ -50,7 +49,7 @@ export class LeafGuard {
 
   private async isAccepted(secretName: string, started: string[]): Promise<boolean> {
     const material = await this.cluster.secret(secretName);
-    // No member accepts a leaf whose CA has expired.
+    // No member accepts a certificate whose CA has expired.
     return !!material && isAccepted(material.certificate, started, this.cluster.ports.clock.now());
   }
 

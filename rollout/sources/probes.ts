@@ -5,12 +5,12 @@ import { awaitCertificate, NO_FAILURE } from "../certificates";
 import type { KubeCluster, NamedCluster } from "../cluster";
 import type { KubePorts, Right, SecretMaterial } from "../ports";
 
-/** Label of a throwaway Certificate (a probe) and its Secret, with the name of the cluster. */
+/** The label on a test Certificate (a probe) and its Secret. Its value is the name of the cluster. */
 const PROBE_OF = "pulumi-etcd/probe-of";
 
 export type Request = LeafSpec & { issuerRef: IssuerRef };
 
-/** Has a certificate issued by way of a probe, and leaves nothing behind. */
+/** Issues one certificate through a probe, and leaves nothing behind. */
 export async function issueOnce(cluster: KubeCluster, request: Request): Promise<SecretMaterial> {
   const { ports, spec } = cluster;
   const probe = probeCertificate(spec, request);
@@ -31,7 +31,7 @@ export async function issueOnce(cluster: KubeCluster, request: Request): Promise
   }
 }
 
-/** Certificates come first: as long as a Certificate exists, cert-manager recreates its Secret. */
+/** Certificates are deleted first: as long as a Certificate exists, cert-manager recreates its Secret. */
 const PROBE_KINDS = [
   [CERT_MANAGER, "Certificate"],
   ["v1", "Secret"],
@@ -58,7 +58,7 @@ export async function deleteProbes(cluster: NamedCluster<KubePorts>): Promise<bo
   return true;
 }
 
-/** A user without these rights has never created a probe: a cluster without TLS does not need them. */
+/** A user without these permissions, which a cluster without TLS does not need, cannot have created a probe. */
 async function maySweep({ ports: { kube }, spec }: NamedCluster<KubePorts>): Promise<boolean> {
   if (!(await kube.serves(CERT_MANAGER, "Certificate"))) return false;
   return (await kube.missingRights(sweepRights(spec.namespace))).length === 0;
@@ -76,8 +76,8 @@ function sweepRights(namespace: string): Right[] {
 }
 
 /**
- * A Certificate with the same spec as the cluster's, under another name. Some issuers have rules for names, lifetimes,
- * keys or usages (roles of Vault, approver-policy). They answer this request as they will answer the real one.
+ * A Certificate with the same spec as the cluster's, under a different name. Some issuers have rules for names,
+ * lifetimes, keys or usages (Vault roles, approver-policy), and they will treat this request like the real one.
  */
 function probeCertificate(spec: EtcdSpec, request: Request): KubeObject {
   const { issuerRef: ref } = request;

@@ -11,8 +11,8 @@ export interface Proof {
 }
 
 /**
- * Lets one issuer sign these requests as throwaway certificates, side by side. The first is always signed, and comes first in
- * the result. Of the others, those are left out that equal an earlier one, or that the same CA has signed before.
+ * Has one issuer sign these requests as test certificates, in parallel. The first request is always signed, and comes
+ * first in the result. Any other is skipped if it duplicates an earlier one, or if the same CA has signed it before.
  */
 export async function proveRequests(cluster: KubeCluster, requests: Request[]): Promise<Proof[]> {
   const prove = async (request: Request): Promise<Proof> => ({ request, material: await issueOnce(cluster, request) });
@@ -21,11 +21,11 @@ export async function proveRequests(cluster: KubeCluster, requests: Request[]): 
   const workload = others.length > 0 ? cluster.workload() : undefined;
   const rest = others.map(async (request): Promise<Proof | undefined> => {
     const [runs, present] = await Promise.all([workload, issuedBefore(cluster, request)]);
-    // A refusal can do no harm to a cluster that does not exist yet.
+    // A rejected request cannot harm a cluster that does not exist yet.
     if (!runs || (present && signerOf(present) === signerOf((await first).material))) return undefined;
     return prove(request);
   });
-  // Every probe is deleted before a refusal ends the update.
+  // Wait for all probes, so that each is deleted before a rejection ends the update.
   const ends = await Promise.all([first, ...rest].map((proof) => proof.catch(failedStep)));
   return ends.flatMap((end) => {
     if (end instanceof Error) throw end;
@@ -38,7 +38,7 @@ function distinct(requests: Request[]): Request[] {
   return requests.filter((_, index) => asked.indexOf(asked[index]!) === index);
 }
 
-/** The present leaf, if its Certificate asks for the same. */
+/** The current certificate, if its Certificate object makes the same request. */
 async function issuedBefore(cluster: KubeCluster, request: Request): Promise<SecretMaterial | undefined> {
   const { spec } = cluster;
   const [live, material] = await Promise.all([

@@ -15,12 +15,12 @@ import { FatalError, type KubeCluster } from "../cluster";
 import { type SecretMaterial, tolerate } from "../ports";
 import { certificatesOf, chainFault, chainsTo } from "../x509";
 
-/** Tolerated difference of clocks, in milliseconds. A leaf that becomes valid within this time is not reissued. */
+/** Tolerated clock skew, in milliseconds. A certificate that becomes valid within this time is not reissued. */
 const CLOCK_SKEW_MS = 5 * 60_000;
 
 /**
- * Annotation with the token for which a Certificate was rotated last. One token rotates a Certificate only once, even
- * if the update was interrupted.
+ * Annotation with the token for which a Certificate was last rotated. A token rotates a Certificate only once, even if
+ * the update was interrupted.
  */
 export const ROTATED_FOR = "pulumi-etcd/rotated-for";
 
@@ -28,9 +28,9 @@ export const ROTATED_FOR = "pulumi-etcd/rotated-for";
 const ROTATION_MANAGER = "pulumi-etcd-rotation";
 
 /**
- * Why an issued leaf must be replaced although cert-manager sees no reason: a changed field that cert-manager does not
- * act on, another CA of the same issuer, or a missed renewal. `undefined` if the leaf is fine. `lifetimeFault` checks
- * the lifetime.
+ * Why an issued certificate must be replaced although cert-manager sees no reason to: a changed field that cert-manager
+ * ignores, a new CA behind the same issuer, or a missed renewal. `undefined` if the certificate is fine.
+ * `lifetimeFault` checks the lifetime.
  */
 export function staleness(material: SecretMaterial, asked: LeafSpec, settled: string, now: number) {
   const [leaf] = certificatesOf(material.certificate);
@@ -42,16 +42,14 @@ export function staleness(material: SecretMaterial, asked: LeafSpec, settled: st
   return overdue(leaf, asked, now) ?? outlived(material, settled, now);
 }
 
-/** An issuer that extends lifetimes can issue a leaf that is valid longer than its CA. */
+/** An issuer that extends lifetimes can issue a certificate that outlives its CA. */
 function outlived({ certificate }: SecretMaterial, settled: string, now: number): string | undefined {
   const [leaf] = certificatesOf(certificate);
   if (!leaf || Date.parse(leaf.validFrom) > now) return undefined;
   return chainFault(certificate, settled, { now, purposes: [] })?.why;
 }
 
-/**
- * Says that a leaf has expired, or that cert-manager has not renewed it although half of the renewal window is over.
- */
+/** Reports a certificate that has expired, or that is still not renewed halfway through its renewal window. */
 function overdue(leaf: X509Certificate, asked: LeafSpec, now: number): string | undefined {
   const [from, to] = [Date.parse(leaf.validFrom), Date.parse(leaf.validTo)];
   const renewBefore = (durationSeconds(asked.renewBefore ?? "") ?? Number.POSITIVE_INFINITY) * 1000;
@@ -84,15 +82,15 @@ export async function failedBefore(cluster: KubeCluster, certificate: LeafSpec):
   return object !== undefined && hasFailed(object);
 }
 
-/** `token`: that of a rotation. `because`: what is wrong with the leaf. */
+/** `token` is the rotation token. `because` says what is wrong with the certificate. */
 export interface ReissueCause {
   token?: string | undefined;
   because?: string | undefined;
 }
 
 /**
- * Makes cert-manager reissue a certificate, and waits until its revision has changed. As cert-manager's command line
- * tool does, this sets the condition `Issuing` with the reason `ManuallyTriggered`.
+ * Makes cert-manager reissue a certificate, and waits until its revision has changed. Like cert-manager's command line
+ * tool, this sets the `Issuing` condition with the reason `ManuallyTriggered`.
  */
 export async function reissue(cluster: KubeCluster, certificate: LeafSpec, { token, because }: ReissueCause = {}) {
   const { ports, spec } = cluster;
@@ -140,8 +138,8 @@ export async function reissue(cluster: KubeCluster, certificate: LeafSpec, { tok
 const MAX_ECHOES = 8;
 
 /**
- * Whether a failure only repeats that of an `earlier` request. cert-manager's issuing controller fails on a denied request
- * however old it is, while another controller replaces that request because the private key is new.
+ * Whether a failure merely repeats the failure of an `earlier` request. cert-manager's issuing controller fails on a
+ * denied request however old it is, while another controller replaces that request because the private key is new.
  */
 async function isEcho(cluster: KubeCluster, name: string, earlier: KubeObject[]): Promise<boolean> {
   if (earlier.length === 0) return false;
@@ -149,7 +147,7 @@ async function isEcho(cluster: KubeCluster, name: string, earlier: KubeObject[])
   return (await refusedRequests(cluster, name)).every(({ metadata }) => known.includes(metadata.uid));
 }
 
-/** With `rotationPolicy: Never`, cert-manager never replaces a denied request. The permission is optional. */
+/** With `rotationPolicy: Never`, cert-manager never replaces a denied request. The permission to delete it is optional. */
 async function deleteRequests({ ports, spec }: KubeCluster, requests: KubeObject[]): Promise<void> {
   for (const { metadata } of requests)
     await ports.kube
@@ -164,7 +162,7 @@ function keptRequest({ spec: { namespace } }: KubeCluster, name: string, { metad
   );
 }
 
-/** Sets the condition `Issuing`, and keeps the other conditions of cert-manager. */
+/** Sets the `Issuing` condition, and keeps cert-manager's other conditions. */
 function marked(object: CertificateObject, now: string): KubeObject {
   const others = (object.status?.conditions ?? []).filter(({ type }) => type !== "Issuing");
   const issuing = {
@@ -187,14 +185,14 @@ async function rememberToken({ ports, spec }: KubeCluster, name: string, token: 
       { fieldManager: ROTATION_MANAGER },
     );
   } catch (error) {
-    // For a deleted object, this patch asks to create a Certificate without a spec.
+    // If the object was deleted, this patch tries to create a Certificate without a spec.
     const isGone = (await ports.kube.get(CERT_MANAGER, "Certificate", namespace, name)) === undefined;
     const text = `Certificate ${namespace}/${name} was deleted during the update. Run \`pulumi up --refresh\`, which creates it again`;
     throw isGone ? new FatalError("ETCD_CHANGED_EXTERNALLY", text) : error;
   }
 }
 
-/** Stores the token in new certificates: they need no rotation. */
+/** Records the rotation token on new certificates, which need no rotation. */
 export async function rememberRotation(cluster: KubeCluster): Promise<void> {
   const { spec } = cluster;
   const token = spec.tls?.rotate;

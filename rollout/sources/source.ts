@@ -7,7 +7,7 @@ import type { Right } from "../ports";
 export interface LeafRequest {
   /** The spec of the last update; absent if the cluster is new. */
   previous?: EtcdSpec | undefined;
-  /** What the trust bundle will hold in the end, PEM; absent as long as that is not known. */
+  /** The final trust bundle (PEM); absent until it is known. */
   settled?: string | undefined;
 }
 
@@ -16,17 +16,19 @@ export type LookUp<Ca extends string | undefined> = (ref: IssuerRef, cluster: Ku
 
 /** The source of a cluster's certificates: everything that an update does differently for each source. */
 export interface CertificateSource {
-  /** Rights in Kubernetes that clusters with other sources do not need. */
+  /** Kubernetes permissions that clusters with other sources do not need. */
   rights(spec: EtcdSpec): Right[];
   /** Problems of the source itself, found before anything changes. */
   problems(cluster: KubeCluster, previous?: EtcdSpec): Promise<CodedProblem[]>;
   /**
-   * The CAs of the certificates to come, PEM, the server's first; undefined as soon as one is not known. `ca`: the cluster's own CA, if it
-   * exists.
+   * The CAs of the new certificates (PEM), the server's first; undefined if any of them is unknown. `ca` is the
+   * cluster's own CA, if it exists.
    */
   cas(cluster: KubeCluster, ca: string | undefined, lookUp: LookUp<string | undefined>): Promise<string[] | undefined>;
-  /** Steps for the certificates in addition to Pulumi's own resources. */
+  /** The certificate steps that are needed beyond Pulumi's own resources. */
   preview(cluster: KubeCluster, request: LeafRequest): Promise<PlanStep[]>;
-  /** Does these steps, and waits until every certificate can be used. Returns whether any leaf certificate is new. */
+  /**
+   * Runs the steps from `preview`, and waits until every certificate is usable. Returns whether any certificate is new.
+   */
   sync(cluster: KubeCluster, request: LeafRequest, journal: Journal): Promise<boolean>;
 }

@@ -19,7 +19,7 @@ import { LeafGuard } from "./leaf-guard";
 import { failedBefore, type ReissueCause, reissue, rememberRotation, staleness, toRotate } from "./reissue";
 import type { LeafRequest } from "./source";
 
-/** The steps for the certificates in addition to Pulumi's own resources. Changes nothing. */
+/** The certificate steps that are needed beyond Pulumi's own resources. Changes nothing. */
 export async function previewCertificates(
   cluster: KubeCluster,
   { previous, settled }: LeafRequest,
@@ -47,7 +47,9 @@ export async function previewCertificates(
   return steps;
 }
 
-/** As `previewCertificates`, from the specs alone: for a cluster that nobody asks, whose certificates are in order. */
+/**
+ * Like `previewCertificates`, but from the specs alone, without cluster access. Assumes that the certificates are fine.
+ */
 export function reissueSteps(previous: EtcdSpec, spec: EtcdSpec): PlanStep[] {
   if (!wereIssued(previous)) return [];
   const isRotated = spec.tls?.rotate !== undefined && spec.tls.rotate !== previous.tls?.rotate;
@@ -62,8 +64,8 @@ export function reissueSteps(previous: EtcdSpec, spec: EtcdSpec): PlanStep[] {
 
 /**
  * Makes every certificate match the spec, and waits until it is issued. A Certificate that somebody edited or deleted
- * is restored. A leaf is reissued if it is to be rotated, or if it must be replaced and cert-manager does not do that
- * by itself. Returns whether any leaf is new.
+ * is restored. A certificate is reissued if it is to be rotated, or if it must be replaced and cert-manager will not do
+ * that by itself. Returns whether any certificate is new.
  */
 export async function syncCertificates(
   cluster: KubeCluster,
@@ -83,7 +85,7 @@ export async function syncCertificates(
     await cluster.ports.kube.apply(rendered);
     journal.note(restoreStep(rendered), "CertificateSynced");
   }
-  /** Side by side, once the guard allows all of them. `why`: undefined if a certificate stays. */
+  /** Reissues in parallel, once the guard has allowed them all. `why` returns undefined to keep a certificate. */
   const reissueAll = async (why: (certificate: LeafSpec) => Promise<ReissueCause | undefined>): Promise<void> => {
     const causes = await Promise.all(all.map(({ certificate }) => why(certificate)));
     const due = all.flatMap((pair, index) => (causes[index] ? [{ ...pair, cause: causes[index] }] : []));
@@ -126,7 +128,7 @@ function wereIssued(previous: EtcdSpec | undefined): boolean {
   return previous?.tls !== undefined && certificateSource(previous.tls) === "issuer";
 }
 
-/** The present leaf, PEM, if only the next one can tell whether its issuer has another intermediate by now. */
+/** The current certificate (PEM), if only reissuing it can show whether its issuer has a new intermediate. */
 async function ofUnseenCa(cluster: KubeCluster, { secretName, issuerRef }: LeafSpec): Promise<string | undefined> {
   const chain = (await cluster.secret(secretName))?.certificate ?? "";
   if (!issuerRef || certificatesOf(chain).length < 2) return undefined;
@@ -171,7 +173,7 @@ function same(a: unknown, b: unknown): boolean {
   return a === b || JSON.stringify(a) === JSON.stringify(b);
 }
 
-/** Why a leaf must be replaced although cert-manager sees no reason; `undefined` if it is fine. */
+/** Why a certificate must be replaced although cert-manager sees no reason to; `undefined` if it is fine. */
 async function stale(cluster: KubeCluster, certificate: LeafSpec, settled: string): Promise<string | undefined> {
   const material = await cluster.secret(certificate.secretName);
   if (!material) return undefined;
@@ -181,7 +183,7 @@ async function stale(cluster: KubeCluster, certificate: LeafSpec, settled: strin
   );
 }
 
-/** Whether cert-manager keeps the leaf: since the last update, only fields have changed that it does not act on. */
+/** Whether cert-manager keeps the certificate, because it ignores all fields that changed since the last update. */
 function isLeftAlone(previous: EtcdSpec, certificate: LeafSpec): boolean {
   const before = certificateOf(previous.tls, certificate.alias);
   if (!before) return false;
@@ -190,7 +192,7 @@ function isLeftAlone(previous: EtcdSpec, certificate: LeafSpec): boolean {
   return !durationActedOn && same(actedOn(before), actedOn(certificate));
 }
 
-/** The fields whose change makes cert-manager reissue a leaf, without the duration. */
+/** The fields, apart from the duration, whose change makes cert-manager reissue a certificate. */
 function actedOn(certificate: LeafSpec) {
   const { privateKey, renewBefore: _renewBefore, duration: _duration, ...rest } = certificate;
   return { ...rest, algorithm: privateKey.algorithm, size: privateKey.size };

@@ -26,7 +26,7 @@ import { caReaders, judgeCaReaders } from "./ca-readers";
 import { copyOldServerCert, replacesServerCa } from "./held-server";
 import { reissueCertificates } from "./leaves";
 
-/** Refuses a change of the CA that a declared application would not survive, before anything changes. */
+/** Refuses, before anything changes, a CA rotation that would lock out a declared application. */
 export const checkApplications: Check<Trust | undefined> = kubeCheck(async (planning, settled) => {
   const { cluster, previous } = planning;
   const found = await findApplicationProblems(cluster, previous);
@@ -41,7 +41,7 @@ export const checkApplications: Check<Trust | undefined> = kubeCheck(async (plan
   return { warnings: [...problems.map(({ problem }) => describeProblem(problem)), ...readers.warnings] };
 });
 
-/** Restarts the workloads of `tls.clients[].restart` that have read older files. The input: the CAs that stay. */
+/** Restarts the workloads in `tls.clients[].restart` that loaded outdated files. The input is the final set of CAs. */
 export const restartApplications: KubeAction<Trust | undefined> = {
   needsKubernetes: true,
   keepsState: true,
@@ -83,7 +83,7 @@ export const restartApplications: KubeAction<Trust | undefined> = {
       );
       return { caChanges, due: found.filter((each) => each !== undefined).filter(isActedOn) };
     });
-    // One after the other: certificates that break one application must not reach them all.
+    // One at a time, so that certificates that break one application do not reach all of them.
     for (const restart of due) {
       for (const change of await newPasswords(observation, restart.application)) {
         await changeAccount(observation, change);
@@ -115,7 +115,7 @@ async function predictRestarts(planning: Planning<KubePorts>, settled: Trust | u
     : [];
   const restarts = applications.map(async (application) => {
     const writes = await Promise.all(application.leaves.map(writeOf));
-    // Without a stamp, any write to the Secret counts as a new certificate.
+    // If a pod has no stamp, any write to the Secret counts as a new certificate.
     const seemsNew =
       writes.includes("metadata") && application.pods.some((pod) => !stampOf(cluster.spec, pod.annotations));
     const isMended =

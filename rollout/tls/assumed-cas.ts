@@ -11,8 +11,8 @@ import { predictCas } from "./predicted-cas";
 const ASSUMED = "this account cannot see the coming CA, so the plan assumes that it is new";
 
 /**
- * The CAs of the coming certificates, for an account that may not be able to read their Secrets. Then the config decides: the
- * same sources have the CAs of the trust bundle, and another source has a new one.
+ * The CAs of the new certificates, for an account that may be unable to read their Secrets. In that case the config
+ * decides: unchanged sources are assumed to have the CAs in the trust bundle, and a changed source to have a new CA.
  */
 export async function assumedCas(planning: Planning): Promise<Planned<Trust | undefined>> {
   const { cluster, request, previous } = planning;
@@ -33,7 +33,7 @@ function sourcesOf(spec: EtcdSpec): unknown[] {
   return [issuersOf(spec), ca, secrets, trustedCAs];
 }
 
-/** Undefined if it fails for a Secret that seems to be missing, but may only be hidden from the account. */
+/** Returns undefined if the read fails for a Secret that seems to be missing, but may only be hidden from the account. */
 export function unlessHidden<T>(read: Promise<T>): Promise<T | undefined> {
   return read.catch((error: unknown) => {
     if (!(error instanceof Refusal || error instanceof FatalError)) expected(error, "forbidden", "no-answer");

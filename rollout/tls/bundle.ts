@@ -69,14 +69,14 @@ export const discoverCas: Action<EtcdSpec, Trust | undefined> = {
       );
     const trust = await despite(outages, running, found);
     const warnings = await proveTrust(running, spec, trust, probes);
-    // A preview that knows the CAs has warned already.
+    // A preview that knew the CAs has already warned.
     if (warnings.length > 0 && !(await predictCas(cluster, running.request, running.previous)).trust)
       for (const warning of warnings) cluster.ports.report.warn?.(warning);
     return trust;
   },
 };
 
-/** An issuer that cannot be asked may come back with any CA of the trust bundle, so all of these stay. */
+/** An unavailable issuer may come back with any CA in the trust bundle, so keep them all. */
 async function despite(outages: IssuerOutage[], update: Update, trust: Trust): Promise<Trust> {
   if (outages.length === 0) return trust;
   const present = withoutExpired((await update.live()).bundle?.pem, update.cluster.ports.clock.now());
@@ -106,15 +106,15 @@ export const setBundle: Action<Trust> = {
 };
 
 /**
- * Writes the trust bundle again if somebody has deleted it. Without it, no member can start, and the update would not
- * know what the members trust.
+ * Recreates the trust bundle if somebody has deleted it. Without it no member can start, and the update would not know
+ * what the members trust.
  */
 export async function restoreBundle(update: Update): Promise<void> {
   const { bundle, lacksBundle } = await update.look();
   if (bundle && lacksBundle) await update.do(setBundle, bundle);
 }
 
-/** Note of a preview that cannot see the issuer's CA. */
+/** The note for a preview that cannot see the issuer's CA. */
 const UNKNOWN_CA =
   "whether the issuer's CA is new is not known until the update asks the issuer; if it is new, the members restart to trust it, and again to drop the old one";
 
@@ -133,8 +133,8 @@ function bundleSteps(state: Pick<State, "bundle" | "lacksBundle">, bundle: Trust
 }
 
 /**
- * Throws `Refusal` if the engine could not connect to the members on the way to these CAs. Returns warnings about other
- * clients. `probes`: what the issuers have signed on trial.
+ * Throws `Refusal` if the engine could not connect to the members during the move to these CAs. Returns warnings about
+ * other clients. `probes` are the test certificates that the issuers have signed.
  */
 async function proveTrust(
   update: Update,
@@ -143,7 +143,7 @@ async function proveTrust(
   probes: ComingLeaves = {},
 ): Promise<string[]> {
   const cluster = update.cluster.withSpec(spec);
-  // The certificates of hosts are arguments, which are tried before the update begins.
+  // On hosts, the certificates are arguments, and are tested before the update begins.
   if (!trust?.pem || !isOnKubernetes(cluster)) return [];
   const [{ observation, bundle }, given] = await Promise.all([update.live(), givenLeaves(cluster)]);
   const served = hasTlsMembers(observation) && certificateOf(observation.liveTls, "server");

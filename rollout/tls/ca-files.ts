@@ -10,14 +10,14 @@ import { chainsTo } from "../x509";
 import { serverLeaf, servesOldServerCert } from "./held-server";
 
 /*
- * Many clients take `ca.crt` from the Secret of their certificate. Its source writes only the CA of that certificate there, so
- * an update appends the CAs of the server certificates as long as they are others (docs/adr/0026).
+ * Many clients read `ca.crt` from their certificate's Secret. The certificate source writes only that certificate's CA
+ * there, so an update appends the CAs of the server certificates for as long as they differ (docs/adr/0026).
  */
 
-/** Not that of the certificate: the time of its last write tells which pods have read an older one. */
+/** Not the certificate's field manager, whose last write time shows which pods loaded an older certificate. */
 const MANAGER = "pulumi-etcd-trust";
 
-/** Between two updates of one change of the CA, cert-manager may have written such a Secret again. */
+/** cert-manager may have rewritten a client's Secret between two updates of the same CA rotation. */
 export const repairCaFiles: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
@@ -38,8 +38,8 @@ export const repairCaFiles: KubeAction = {
 };
 
 /**
- * Belongs to the steps that issue and release certificates, and so has none of its own. The result: whether a Secret has lacked
- * a CA.
+ * Has no step in the plan, because it is part of the steps that issue and release certificates. Returns whether any
+ * Secret lacked a CA.
  */
 export const syncCaFiles: KubeAction<void, boolean | undefined> = {
   needsKubernetes: true,
@@ -54,7 +54,7 @@ export const syncCaFiles: KubeAction<void, boolean | undefined> = {
   },
 };
 
-/** cert-manager leaves the new CA alone in each Secret, and a pod may start at any time, even if another certificate fails. */
+/** Syncs `ca.crt` even if `issue` fails: cert-manager writes only the new CA there, and a pod may start at any time. */
 export async function withCaFiles<T>(update: Update, issue: () => Promise<T>): Promise<T> {
   const result = await issue().catch(async (error: unknown) => {
     failedStep(error);
@@ -85,7 +85,7 @@ async function writeCaFiles(running: Running<KubePorts>): Promise<boolean> {
 
 interface Write {
   patch: KubeObject;
-  /** Otherwise it only takes CAs away. */
+  /** False if the patch only removes CAs. */
   adds: boolean;
 }
 
@@ -113,7 +113,7 @@ function clientLeaves({ cluster: { spec } }: Update): LeafSpec[] {
 }
 
 interface Needs {
-  /** The certificate that members serve, and the one that they will. */
+  /** The current server certificate and the next one. */
   servers: string[];
   bundle: string;
   isNeeded: boolean;
@@ -128,12 +128,12 @@ async function writeOf(
   const [secret, material] = await Promise.all([cluster.get("v1", "Secret", name), cluster.secret(name)]);
   const file = caFileOf(secret);
   if (!secret || !material || (!isNeeded && file.addedAt === undefined)) return [];
-  // For an issuer that returns no CA, cert-manager leaves the file as an update has written it for the issuer before.
+  // If an issuer returns no CA, cert-manager leaves the file as an update wrote it for the previous issuer.
   const own = issuerRef && file.addedAt !== undefined && !chainsTo(material.certificate, file.own) ? "" : file.own;
   const added = isNeeded || own !== file.own ? lackingCas(own, servers, bundle) : [];
   const { pem, annotations } = withCas(own, added, ports.clock.now());
   if (pem === file.pem) return [];
-  // The version keeps it from undoing a renewal, and from creating a Secret that was deleted meanwhile.
+  // The resourceVersion keeps the patch from undoing a renewal, or recreating a Secret that was just deleted.
   const metadata = { name, namespace: spec.namespace, resourceVersion: secret.metadata.resourceVersion, annotations };
   const patch = { apiVersion: "v1", kind: "Secret", metadata, data: { "ca.crt": Buffer.from(pem).toString("base64") } };
   return [{ patch: patch as KubeObject, adds: added.length > 0 && lackingCas(file.pem, servers, bundle).length > 0 }];

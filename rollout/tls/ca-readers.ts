@@ -23,7 +23,7 @@ export interface CaReaders {
   warnings: string[];
 }
 
-/** `change`: the CAs that stay, if the server certificate gets another CA. */
+/** `change` is set if the server certificate gets a different CA, and holds the final set of CAs. */
 export async function judgeCaReaders(
   planning: Planning<KubePorts>,
   change: { settled: Trust | undefined } | undefined,
@@ -55,7 +55,7 @@ function mountFirst({ cluster: { spec } }: Planning): string {
   return `Let it read its CAs from ConfigMap ${trustBundleName(spec)} first, in an update without this change`;
 }
 
-/** At each renewal, cert-manager writes the CA of the client's issuer alone. */
+/** At each renewal, cert-manager writes only the CA of the client's issuer to `ca.crt`. */
 async function otherIssuer(
   planning: Planning<KubePorts>,
   application: Application,
@@ -82,7 +82,9 @@ function sharesIssuer(tls: TlsSpec | undefined, alias: LeafSpec["alias"]): boole
   return nameOf(certificateOf(tls, alias)?.issuerRef) === nameOf(certificateOf(tls, "server")?.issuerRef);
 }
 
-/** Another object of its pods has the members' old CA and not the new one, so that is probably where it reads. */
+/**
+ * Finds another Secret or ConfigMap of the application that has the old CA but not the new one. It probably reads that.
+ */
 async function staleCopy(
   planning: Planning<KubePorts>,
   application: Application,
@@ -101,7 +103,7 @@ async function staleCopy(
   for (const [kind, name] of places as [string, string][]) {
     const data = ((await cluster.get("v1", kind, name))?.data ?? {}) as Record<string, string>;
     const isOfMembers = kind === "Secret" && cluster.spec.tls!.certificates.some((each) => each.secretName === name);
-    // The same CA may have signed a certificate that the application has for another purpose.
+    // The same CA may have signed a certificate that the application uses for something else.
     if ("tls.key" in data && application.getsCaFile && !isOfMembers) continue;
     const text = Object.values(data)
       .map((value) => (kind === "Secret" ? Buffer.from(value, "base64").toString() : value))
@@ -116,12 +118,12 @@ async function staleCopy(
   return undefined;
 }
 
-/** The text may be any file of an application, such as YAML with an indented certificate. */
+/** The text may be any application file, such as YAML with an indented certificate. */
 function has(text: string, { raw }: X509Certificate): boolean {
   return text.replace(/\s/g, "").includes(raw.toString("base64"));
 }
 
-/** A pod's spec does not show which of its files the program reads. */
+/** Warns that the update assumes `ca.crt`, because a pod's spec does not show which files the program reads. */
 async function assumption({ cluster }: Planning<KubePorts>, { ref, leaves: [leaf] }: Application): Promise<string> {
   const { spec } = cluster;
   const text = `${ref} does not use ConfigMap ${trustBundleName(spec)}, so the update keeps both CAs in ca.crt of Secret ${leaf!.secretName} while the CA changes. If it reads another file, it needs the new CA there`;

@@ -7,7 +7,9 @@ import { isAccepted } from "../x509";
 import { heldStep, serverLeaf, servesOldServerCert, writeHeld } from "./held-server";
 import { formerIssuer, formerLeaves, heldRequest } from "./pause";
 
-/** No member starts without the copy of the old server certificate. If it was deleted, the old CA is asked for another. */
+/**
+ * No member can start without the copy of the old server certificate. If it was deleted, get a new one from the old CA.
+ */
 export const restoreOldServerCert: KubeAction = {
   needsKubernetes: true,
   keepsState: true,

@@ -9,15 +9,15 @@ import type { KubePorts, SecretMaterial } from "../ports";
 import { casNotIn, chainsTo, type Trust } from "../x509";
 
 /*
- * The rolling restart that adds a CA also moves the members to a copy of their server certificate, and the one that drops the old
- * CA moves them back. In between, the update decides when clients see the new CA.
+ * The rolling restart that adds a CA also moves the members to a copy of their server certificate (the "held" Secret),
+ * and the one that drops the old CA moves them back. In between, the update decides when clients see the new CA.
  */
 
 export function servesOldServerCert({ cluster, liveTls }: Observation): boolean {
   return holdsServer(cluster.spec, liveTls);
 }
 
-/** Whether clients need another CA for the server certificate to come than for the one that members serve. */
+/** Whether clients need a different CA for the next server certificate than for the current one. */
 export async function replacesServerCa(update: Update, settled: Trust): Promise<boolean> {
   const { observation, bundle } = await update.live();
   const { cluster, liveTls } = observation;
@@ -30,7 +30,7 @@ export async function replacesServerCa(update: Update, settled: Trust): Promise<
   return settled.server === "" && classify(update.previous, update.request.spec).issuerChanged;
 }
 
-/** Whether some clients must read the trust bundle before members may serve their next certificate. */
+/** Whether some clients must load the trust bundle before members may serve their next certificate. */
 export const mustHold: KubeAction<Trust, boolean | undefined> = {
   needsKubernetes: true,
   keepsState: true,
@@ -44,7 +44,7 @@ export const mustHold: KubeAction<Trust, boolean | undefined> = {
       request: { spec },
     } = planning;
     const { bundle } = await planning.live();
-    // Nobody can read the server certificate. A CA that is only added to `tls.trustedCAs` replaces none.
+    // The server certificate cannot be read here. A CA that is merely added to `tls.trustedCAs` replaces nothing.
     const replaces = casNotIn(bundle, settled).length > 0 || classify(previous, spec).issuerChanged;
     return { result: declaredWorkloads(spec).length > 0 && casNotIn(settled, bundle).length > 0 && replaces };
   },
@@ -76,7 +76,7 @@ export const copyOldServerCert: KubeAction = {
   },
 };
 
-/** Members serve the certificate of the spec as soon as the kubelet brings it. */
+/** Members serve the spec's certificate as soon as the kubelet updates their volume. */
 export const switchServerCert: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
@@ -89,7 +89,7 @@ export const switchServerCert: KubeAction = {
   },
 };
 
-/** An interrupted update can leave pods on the copy although the template no longer mounts it. They get renewals through it. */
+/** An interrupted update can leave pods on the copy after the template has dropped it. Pass renewals on to those pods. */
 export async function refreshReleased(observation: Observation): Promise<void> {
   const { cluster, pods, workload, liveTls } = observation;
   if (!isOnKubernetes(cluster) || !liveTls || servesOldServerCert(observation)) return;

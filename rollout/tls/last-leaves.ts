@@ -9,13 +9,13 @@ import { issuerOutages } from "../sources";
 import { TemporaryCa } from "../x509";
 
 /**
- * How members get usable leaf certificates for their last restarts with TLS, if TLS is being removed and their present
- * ones have expired or are missing.
+ * How members get usable certificates for their last restarts with TLS, when TLS is being removed and their current
+ * certificates have expired or are missing.
  */
 export interface LastLeaves {
-  /** The spec with the former TLS settings. */
+  /** The spec with the previous TLS settings. */
   spec: EtcdSpec;
-  /** Issues the certificates. Absent: cert-manager does, because its Certificates still exist and their issuers are Ready. */
+  /** Issues the certificates. Absent if cert-manager does, because its Certificates exist and their issuers are Ready. */
   ca?: TemporaryCa;
 }
 
@@ -28,8 +28,8 @@ export const findLastLeaves: Action<void, LastLeaves | undefined> = {
 };
 
 /**
- * Returns `undefined` if members can use their leaf certificates, or if nobody can issue others: the former settings are
- * not known, or somebody has deleted a Certificate or Secret.
+ * Returns `undefined` if members can use their certificates, or if nobody can issue new ones because the previous
+ * settings are unknown, or somebody has deleted a Certificate or Secret.
  */
 async function lastLeaves(update: Update): Promise<LastLeaves | undefined> {
   const { observation, bundle } = await update.look();
@@ -42,7 +42,7 @@ async function lastLeaves(update: Update): Promise<LastLeaves | undefined> {
     if (!(await haveCertificates(cluster, spec))) return undefined;
     if ((await issuerOutages(cluster.withSpec(spec))).length === 0) return { spec };
   }
-  // Members that still accept each other would refuse each other's certificates of a CA that is new to them.
+  // Members that still accept each other would reject certificates from a CA that is new to them.
   const peer = certificateOf(observation.liveTls, "peer");
   if (!peer || !(await hasExpired(cluster, peer.secretName))) return undefined;
   return { spec, ca: await TemporaryCa.create(`${spec.name} temporary CA`, cluster.ports.clock.now()) };
@@ -60,7 +60,7 @@ export async function temporarySteps(observation: Observation): Promise<PlanStep
   return [...(await mountedSecrets(observation)).keys()].map((secret) => ({ kind: "issue-temporary", secret }));
 }
 
-/** Writes a certificate of the temporary CA into every Secret that members mount. Pulumi deletes the Secrets later. */
+/** Writes a certificate from the temporary CA into every Secret that members mount. Pulumi deletes the Secrets later. */
 export async function issueTemporary(
   observation: Observation,
   spec: EtcdSpec,

@@ -19,7 +19,7 @@ import { deleteProbes, hasProbes, reissueSteps, sourceOf } from "../sources";
 import type { Trust } from "../x509";
 import { copyOldServerCert, heldStep, keepsOldServerCert, refreshReleased, servesOldServerCert } from "./held-server";
 
-/** Deletes the throwaway certificates that a killed update left behind. */
+/** Deletes the test certificates that a killed update left behind. */
 export const deleteTestCertificates: KubeAction = {
   needsKubernetes: true,
   isPlannedOnce: true,
@@ -33,7 +33,7 @@ export const deleteTestCertificates: KubeAction = {
   },
 };
 
-/** Deletes the copy of the old server certificate, and the Secrets that a killed update made for another source. */
+/** Deletes the copy of the old server certificate, and the Secrets that a killed update created for another source. */
 export const dropSecrets: KubeAction = {
   needsKubernetes: true,
   readOnly: "plan",
@@ -66,7 +66,7 @@ function dropSteps(spec: EtcdSpec, names: string[]): PlanStep[] {
   ];
 }
 
-/** Restores and reissues Certificates if the spec or their state asks for it. The result: whether any leaf is new. */
+/** Restores and reissues Certificates as the spec or their state requires. Returns whether any certificate is new. */
 export const reissueCertificates: KubeAction<Trust | undefined, boolean | undefined> = {
   needsKubernetes: true,
   readOnly: "assume",
@@ -90,7 +90,7 @@ export const reissueCertificates: KubeAction<Trust | undefined, boolean | undefi
   },
 };
 
-/** Puts the certificates that members serve now under the Secret names of the spec, so that a walk can mount these. */
+/** Copies the members' current certificates to the spec's Secret names, so that a rolling restart can mount them. */
 export const copyLeaves: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
@@ -119,7 +119,7 @@ export const awaitNewCertificates: Action = {
 
   async run(running) {
     const { observation } = await running.look();
-    // A member that is down starts only if its bootstrap settings are there.
+    // A member that is down can start only if its bootstrap settings exist.
     await guardBootstrap(observation.cluster, currentStage(observation).peer);
     await refreshReleased(observation);
     await Promise.all([awaitServing(observation.cluster), refreshApplications(running.cluster)]);
@@ -127,7 +127,7 @@ export const awaitNewCertificates: Action = {
   },
 };
 
-/** Whether they do so already. */
+/** Whether every member already serves the certificates in its Secrets. */
 const checkServing: Action<void, boolean> = {
   keepsState: true,
   readOnly: "assume",
@@ -151,7 +151,7 @@ export async function mustAwaitNewCertificates(
   const { spec } = update.request;
   if (!spec.tls || !hasTlsMembers((await update.look()).observation)) return false;
   const operation = classify(update.previous, spec);
-  // If a change that adds TLS was interrupted and continues with another issuer, some members serve certificates of the
+  // If adding TLS was interrupted and continues with another issuer, some members still serve certificates from the
   // first issuer.
   if (operation.kind === "add") return drops;
   const reissues =

@@ -11,7 +11,7 @@ interface Target {
   added: AddedMetadata | undefined;
 }
 
-/** Writes the labels and annotations of the config. A change of the config needs no step: the preview lists it anyway. */
+/** Writes the config's labels and annotations. Only drift gets a step, since the preview lists config changes anyway. */
 export const syncMetadata: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
@@ -27,7 +27,7 @@ export const syncMetadata: KubeAction = {
     for (const target of await cluster.retry("labels and annotations to be read", () => readTargets(running))) {
       // Applying metadata alone would create an empty object.
       if (!target.exists) continue;
-      // A name that leaves the specific key falls back to its common value.
+      // A key removed from the object's own metadata falls back to its value in `commonMetadata`.
       const added = mergedMetadata(cluster.spec.commonMetadata, target.added);
       await writeAddedMetadata(cluster.ports.kube, { ...target, namespace: cluster.spec.namespace }, added);
       if (target.hasDrifted) journal.note(restoreStep(target), "CertificateSynced");
@@ -35,7 +35,7 @@ export const syncMetadata: KubeAction = {
   },
 };
 
-/** cert-manager writes the Secrets of an issuer, from `secretTemplate`. */
+/** Leaves out an issuer's Secrets, which cert-manager writes from `secretTemplate`. */
 function targetsOf(spec: EtcdSpec | undefined): Target[] {
   if (!spec?.tls) return [];
   const { ca, clients = [], trustBundle } = spec.tls;
@@ -45,7 +45,7 @@ function targetsOf(spec: EtcdSpec | undefined): Target[] {
   return [{ kind: "ConfigMap", name: trustBundleName(spec), added: trustBundle }, ...(ca ? secrets : [])];
 }
 
-/** Reads only the objects to which this config or the last one adds something. */
+/** Reads only the objects to which this config or the previous one adds metadata. */
 async function readTargets({
   cluster,
   previous,
@@ -59,7 +59,7 @@ async function readTargets({
       Object.entries(added?.[field] ?? {}).some(
         ([key, value]) => before?.[field]?.[key] === value && live?.metadata[field]?.[key] !== value,
       );
-    // A deleted trust bundle comes back with its metadata.
+    // A deleted trust bundle is recreated with its metadata.
     const hasDrifted = (live !== undefined || kind === "Secret") && (lacks("labels") || lacks("annotations"));
     return [{ ...target, exists: live !== undefined, hasDrifted }];
   });

@@ -6,15 +6,15 @@ import type { LivePod } from "../ports";
 import { refusedCas, revisionOf, type Trust } from "../x509";
 
 interface Mounts {
-  /** TLS settings for the walk: as members run, but with the Secrets of the spec if they can be mounted now. */
+  /** TLS settings for the rolling restart: the running ones, but with the spec's Secrets if those can be mounted now. */
   tls?: MemberTls | undefined;
-  /** Whether members mount other Secrets afterwards. */
+  /** Whether members mount different Secrets afterwards. */
   change: boolean;
-  /** Whether these are the Secrets of the spec. */
+  /** Whether members mount the spec's Secrets afterwards. */
   asWanted: boolean;
 }
 
-/** `bundle`: what members will be started with, as far as it is known. */
+/** The second argument is the trust bundle that members will start with, as far as it is known. */
 export async function mountsFor(observation: Observation, { pem = "" }: Trust): Promise<Mounts> {
   const { liveTls } = observation;
   const { spec } = observation.cluster;
@@ -28,7 +28,7 @@ export async function mountsFor(observation: Observation, { pem = "" }: Trust): 
   return { tls, change, asWanted: change || moved.size === 0 };
 }
 
-/** Whether every member mounts the Secrets of the spec. Which Secrets a pod mounts follows from its template. */
+/** Whether every member mounts the spec's Secrets. A pod's template determines which Secrets it mounts. */
 export function mountsSpecSecrets(observation: Observation): boolean {
   return movedSecrets(observation).length === 0 && runsTemplate(observation);
 }
@@ -39,25 +39,24 @@ export function runsTemplate({ workload, pods }: Observation): boolean {
 }
 
 /**
- * Whether every member with TLS material accepts the certificates of all CAs of the bundle, and would if it was
- * recreated. Members without TLS material read the bundle when the walk that adds TLS restarts them.
+ * Whether every member with TLS material accepts certificates from all CAs in the bundle, and still would if it were
+ * recreated. Members without TLS material read the bundle in the rolling restart that adds TLS.
  */
 export async function trustsAlready(observation: Observation, bundle: Trust, settled: Trust): Promise<boolean> {
   const { cluster, workload, pods } = observation;
-  // These members read their certificates from other files. They must read the new ones before these are replaced.
+  // Adopted members read their certificates from other files, and must switch to ours before those are replaced.
   if (pods.some(isForeign)) return false;
   const started = [workload?.templateAnnotations ?? {}, ...pods.map((pod) => pod.annotations)].filter(hasMaterial);
   const revisions = [bundle, settled].map(revisionOf);
   if (started.every((annotations) => revisions.includes(annotations[TRUST_REVISION] ?? ""))) return true;
-  // A CA that was renewed with the same key has another certificate, but members that trust the old one accept its
-  // leaves.
+  // A CA renewed with the same key has a new certificate, but members that trust the old one accept what it signs.
   if (bundle.coming) return bundle.coming.keepsKey;
   const now = cluster.ports.clock.now();
   const trusted = await startedBundles(cluster, observation);
   return trusted.every((each) => refusedCas(bundle.pem ?? "", each, now).length === 0);
 }
 
-/** Whether somebody else has set the member up, on a host. */
+/** Whether somebody else set up this member on its host. */
 function isForeign({ annotations }: LivePod): boolean {
   return annotations[TEMPLATE_HASH] === FOREIGN_TEMPLATE;
 }

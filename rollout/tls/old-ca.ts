@@ -14,7 +14,7 @@ import { peekCa, peekIssuer, wantedCopy } from "../sources";
 import { casNotIn, certificatesOf, haveSameSigner, issued, oldCaWarnings, type Trust } from "../x509";
 import { predictCas } from "./predicted-cas";
 
-/** Warns if members will accept the certificates of a CA that the update replaces. The input: the CAs that stay. */
+/** Warns if members will still accept certificates from a CA that the update replaces. The input is the final CAs. */
 export const warnOfOldCa: KubeAction<Trust | undefined> = {
   needsKubernetes: true,
   keepsState: true,
@@ -22,7 +22,7 @@ export const warnOfOldCa: KubeAction<Trust | undefined> = {
   assume: async () => ({}),
   plan: async (planning, settled) => ({ warnings: await findWarnings(planning, settled) }),
 
-  /** Says only what the check could not know, because an issuer had to be asked. */
+  /** Warns only about what the preview could not know without asking an issuer. */
   async run(running, settled) {
     const { cluster, request, previous } = running;
     if (!ownCertificates(previous?.tls).some((leaf) => hasOtherOrigin(running, leaf))) return;
@@ -43,7 +43,7 @@ async function findWarnings(update: Update<KubePorts>, settled: Trust | undefine
   return oldCaWarnings(leaves, staying, update.cluster.ports.clock.now());
 }
 
-/** The present leaf, PEM, if another CA signs the next one. */
+/** The current certificate (PEM), if a different CA will sign the next one. */
 async function ifReplaced(
   update: Update<KubePorts>,
   leaf: LeafSpec,
@@ -77,7 +77,7 @@ function hasOtherOrigin({ previous, cluster: { spec } }: Update, { alias }: Leaf
   return !isDeepStrictEqual(originIn(previous.tls), originIn(spec.tls));
 }
 
-/** The CAs that stay even though the new issuer has not signed yet, PEM. */
+/** The CAs that are known to stay even though the new issuer has not signed anything yet (PEM). */
 async function knownToStay(update: Update<KubePorts>): Promise<string> {
   const { cluster, previous } = update;
   const rootIssuer = (tls: TlsSpec | undefined): IssuerRef | undefined => tls?.issuer?.issuerRef ?? tls?.issuerRef;

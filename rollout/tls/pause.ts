@@ -26,7 +26,7 @@ import { serverLeaf, servesOldServerCert, writeHeld } from "./held-server";
 
 const KEY = "etcd:tls.pauseCAChange";
 
-/** What the trust bundle holds after this update: during a pause, no CA leaves it. */
+/** The trust bundle after this update. While a CA rotation is paused, no CA is removed from it. */
 export async function keptTrust(update: Update, settled: Trust | undefined): Promise<Trust | undefined> {
   if (!update.request.spec.tls?.pauseCAChange) return settled;
   await update.check(mentionPause, settled);
@@ -44,7 +44,7 @@ async function mentionPause(planning: Planning, settled: Trust | undefined): Pro
   return { warnings: [warning] };
 }
 
-/** Renews the server certificate that members keep during a pause. The result: whether it is new. */
+/** Renews the server certificate that members keep while a CA rotation is paused. Returns whether it is new. */
 export const renewOldServerCert: KubeAction<void, boolean | undefined> = {
   needsKubernetes: true,
   keepsState: true,
@@ -66,7 +66,7 @@ export const renewOldServerCert: KubeAction<void, boolean | undefined> = {
     const renewal = await findRenewal(running);
     if (!renewal?.ready && !renewal?.issuer) return false;
     const server = { ...heldRequest(running), issuerRef: renewal.issuer! };
-    // An issuer that is being retired must not keep updates from everything else.
+    // An issuer that is being retired must not block the rest of the update.
     const material = renewal.ready ?? (await issueOnce(cluster, server).catch(failedStep));
     if (material instanceof Error || !renewal.fits(material)) {
       const why = material instanceof Error ? material.message : "its issuer signs with another CA now";
@@ -79,7 +79,7 @@ export const renewOldServerCert: KubeAction<void, boolean | undefined> = {
   },
 };
 
-/** The server certificate to ask the old CA for. If that CA was limited to full names, it still is. */
+/** The server certificate to request from the old CA. If that CA was limited to fully qualified names, it still is. */
 export function heldRequest({ cluster: { spec }, request: { formerTls } }: Update): LeafSpec {
   const server = certificateOf(spec.tls, "server")!;
   if (!formerTls?.issuerRef || !formerTls.qualifiedNamesOnly || spec.tls!.qualifiedNamesOnly) return server;
@@ -89,16 +89,16 @@ export function heldRequest({ cluster: { spec }, request: { formerTls } }: Updat
 
 interface Renewal {
   held: SecretMaterial;
-  /** When the first certificate of its chain expires. */
+  /** The earliest expiry in the held certificate's chain. */
   validTo: string;
-  /** Whether a certificate can take its place. */
+  /** Whether a certificate can replace the held one. */
   fits(material: SecretMaterial): boolean;
-  /** Such a certificate, or else an issuer to ask. */
+  /** An existing certificate that fits. If there is none, `issuer` is asked for one. */
   ready: SecretMaterial | undefined;
   issuer: IssuerRef | undefined;
 }
 
-/** It is due a third of the lifetime before its chain expires, for new names, and with a rotation. */
+/** Renewal is due a third of the lifetime before the chain expires, when names are missing, and on a rotation. */
 async function findRenewal(update: Update<KubePorts>): Promise<Renewal | undefined> {
   const { cluster, previous } = update;
   const { spec } = cluster;
@@ -128,7 +128,7 @@ async function findRenewal(update: Update<KubePorts>): Promise<Renewal | undefin
   };
 }
 
-/** The certificate of the spec is among them: after a revert, it has the old CA again. */
+/** Includes the spec's certificate, because after a revert it comes from the old CA again. */
 async function existingLeaves(update: Update<KubePorts>): Promise<SecretMaterial[]> {
   const present = await serverLeaf(update.cluster, update.cluster.spec.tls!);
   return [...(present ? [present] : []), ...(await formerLeaves(update))];
@@ -158,7 +158,7 @@ function unnamedMember({ request: { spec } }: Update, { certificate }: SecretMat
   return hosts.find((host) => certificatesOf(certificate)[0]?.checkHost(host, { subject: "never" }) === undefined);
 }
 
-/** The warning. Throws `Refusal` if the update cannot do without a new certificate. */
+/** Returns the warning. Throws `Refusal` if the update cannot proceed without a new certificate. */
 function notRenewed(update: Update, { held, validTo }: Renewal, why = "the old CA issues no other"): string {
   const unnamed = unnamedMember(update, held);
   if (unnamed) {

@@ -19,7 +19,7 @@ interface Predicted {
   warnings: string[];
 }
 
-/** What the trust bundle will hold in the end, as far as a preview can know. That includes a CA which the update creates. */
+/** The final trust bundle, as far as a preview can know it. This includes a CA that the update will create. */
 export async function predictCas(
   cluster: Cluster,
   request: UpdateRequest,
@@ -38,7 +38,7 @@ export async function predictCas(
     const live = await cluster.ports.kube.issuer(issuerRef.kind, spec.namespace, issuerRef.name, issuerRef.apiGroup);
     return { warnings: live ? [] : [deletedIssuerText(spec, issuerRef.name)] };
   }
-  // If another issuer signs the CA, members trust the root of that one.
+  // If another issuer signs the CA, members trust that issuer's root.
   const coming = ca ?? (issuer?.issuerRef ? undefined : issuer);
   if (!coming) return { warnings: [] };
   const others = (await readTrustedCas(cluster)).join("\n");

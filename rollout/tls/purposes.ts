@@ -14,13 +14,13 @@ import {
 import { admitsAlready } from "./admission";
 
 interface RestartContext {
-  /** Before the first rolling restart. */
+  /** The cluster before the first rolling restart. */
   observation: Observation;
   rendering: Rendering;
   previous: EtcdSpec | undefined;
 }
 
-/** The steps of a walk, with what their restarts are for. */
+/** The steps of a plan, with each restart labelled with its purposes. */
 export function withPurposes({ rollingRestarts }: Plan, given: RestartContext): PlanStep[] {
   const running = memberStates(given.rendering.spec, given.observation).map(({ stage }) => stage);
   return rollingRestarts.flatMap((planned, index) => {
@@ -53,7 +53,7 @@ function configPurposes({ reason }: RollingRestart, { previous, rendering: { spe
   if (!previous) return [];
   const isUpgrade = previous.version !== spec.version;
   const keys = restartingKeys(previous, spec).filter((key) => !isUpgrade || key !== "image");
-  // While members learn a new CA, they keep their other TLS settings.
+  // In the restart that adds a new CA, members keep their other TLS settings.
   const tls = reason === "trust-new-ca" ? [] : keys.filter((key) => key.startsWith("tls."));
   return [
     ...(isUpgrade ? [{ kind: "version", to: spec.version } as const] : []),
@@ -63,7 +63,7 @@ function configPurposes({ reason }: RollingRestart, { previous, rendering: { spe
   ];
 }
 
-/** What somebody else has done to the members. */
+/** Purposes that come from changes made outside this package. */
 function foreignPurposes({ observation, previous, rendering: { spec } }: RestartContext): Purpose[] {
   const { workload, pods, editedBy } = observation;
   if (editedBy === "account") return [{ kind: "keys", keys: ["pod.serviceAccountName"] }];
@@ -76,7 +76,7 @@ function foreignPurposes({ observation, previous, rendering: { spec } }: Restart
   return workload!.templateAnnotations[TEMPLATE_HASH] ? [] : [{ kind: "undo-edit", workload: workload!.kind }];
 }
 
-/** Neither the config nor an edit explains the restarts, as after an interrupted update. */
+/** The purpose when neither the config nor an edit explains the restarts, as after an interrupted update. */
 function leftOver({ steps }: PlannedRestart, given: RestartContext): Purpose {
   if (hasOtherTrust(given)) return { kind: "load-bundle" };
   return { kind: steps.some(({ kind }) => kind === "template") ? "config" : "finish" };

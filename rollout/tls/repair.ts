@@ -19,7 +19,7 @@ import { mergeTrust, type Trust } from "../x509";
 import { discoverCas, setBundle } from "./bundle";
 import { findLastLeaves, issueTemporary, type LastLeaves, temporarySteps } from "./last-leaves";
 
-/** Replaces expired leaf certificates in Secrets that members mount and nobody renews. */
+/** Replaces expired certificates in Secrets that members mount and nobody renews. */
 export const renewExpired: KubeAction<RenewalPhase> = {
   needsKubernetes: true,
   keepsState: true,
@@ -38,7 +38,9 @@ export const renewExpired: KubeAction<RenewalPhase> = {
   },
 };
 
-/** Looks for members that do not trust the certificates in their own Secrets. `wanted`: the CAs of those to come. */
+/**
+ * Finds members that do not trust the certificates in their own Secrets. `wanted` has the CAs of the next certificates.
+ */
 export const findBrokenTrust: Action<{ wanted: Trust | undefined; phase: RenewalPhase }, Finding> = {
   keepsState: true,
   readOnly: "assume",
@@ -59,17 +61,17 @@ export const findBrokenTrust: Action<{ wanted: Trust | undefined; phase: Renewal
   },
 };
 
-/** Whether a member that restarts now would accept the certificates of the others, and they its own. */
+/** Whether a member that restarted now and its peers would accept each other's certificates. */
 export async function isTrustIntact(update: Update): Promise<boolean> {
   return (await findRepair((await update.live()).observation, undefined)) === undefined;
 }
 
-/** Reads and parses the certificates that `findBrokenTrust` will look at. */
+/** Prefetches and parses the certificates that `findBrokenTrust` will need. */
 export async function readTrustAhead(observation: Observation): Promise<void> {
   await findRepair(observation, undefined);
 }
 
-/** What is left of a finding in the live cluster, once the certificates of the plan so far are issued. */
+/** What remains of a finding in the live cluster once the certificates planned so far have been issued. */
 async function leftOf(planning: Planning, found: Finding, phase: RenewalPhase): Promise<Finding> {
   const { spec } = planning.request;
   if (found?.blocked !== undefined) {
@@ -85,7 +87,7 @@ async function leftOf(planning: Planning, found: Finding, phase: RenewalPhase): 
   return { repair: found.repair };
 }
 
-/** Restarts these members onto the trust bundle, without the health check, which could not succeed. */
+/** Restarts the affected members with the repair's trust bundle. Skips the health check, which could not pass. */
 export const repairTrust: Action<Repair> = {
   readOnly: "plan",
 
@@ -104,7 +106,10 @@ export const repairTrust: Action<Repair> = {
     ),
 };
 
-/** Has cert-manager reissue the leaves of a former spec, for members that lose TLS but cannot use their present ones. */
+/**
+ * Has cert-manager reissue the previous spec's certificates, when TLS is being removed but the current ones are
+ * unusable.
+ */
 const reissueLast: KubeAction<{ spec: EtcdSpec; settled: string | undefined }> = {
   needsKubernetes: true,
   readOnly: "skip",
@@ -120,7 +125,7 @@ const reissueLast: KubeAction<{ spec: EtcdSpec; settled: string | undefined }> =
   },
 };
 
-/** The same with a CA that exists only for this update. */
+/** Like `reissueLast`, but with a CA that exists only for this update. */
 const issueLast: Action<Required<LastLeaves>> = {
   readOnly: "skip",
   plan: async (planning) => ({ steps: await temporarySteps((await planning.live()).observation) }),
@@ -133,22 +138,22 @@ const issueLast: Action<Required<LastLeaves>> = {
 };
 
 /**
- * While TLS is being removed, members need leaf certificates that the others accept, until they have been restarted
- * without TLS. Returns the CAs of these certificates if they had to be reissued.
+ * While TLS is being removed, members need certificates that their peers accept until they have restarted without TLS.
+ * Returns the CAs of these certificates if they had to be reissued.
  */
 export async function renewForRemoval(update: Update): Promise<Trust | undefined> {
   const last = await update.do(findLastLeaves);
   if (!last) return undefined;
   const { bundle } = await update.look();
   const { spec, ca } = last;
-  // The issuer may have another CA now.
+  // The issuer may have a different CA by now.
   const wide = mergeTrust(bundle, ca ? { pem: ca.certificate } : await update.do(discoverCas, spec))!;
   await update.do(setBundle, wide);
   await (ca ? update.do(issueLast, { spec, ca }) : update.do(reissueLast, { spec, settled: wide.pem }));
   return wide;
 }
 
-/** With the certificates in place: repairs the members that do not trust them, or adds the CAs that the bundle lacks. */
+/** Runs once the certificates are in place. Repairs members that do not trust them, or adds missing CAs to the bundle. */
 export async function ensureTrust(update: Update, wanted: Trust | undefined): Promise<void> {
   const found = await update.do(findBrokenTrust, { wanted, phase: "after certificates" });
   const { bundle } = await update.look();
@@ -158,14 +163,14 @@ export async function ensureTrust(update: Update, wanted: Trust | undefined): Pr
   } else if (found?.unknown !== undefined) await update.do(setBundle, withMissingCas(bundle, found)!);
 }
 
-/** The trust bundle with the CAs that it lacks: otherwise no member could be asked. */
+/** The trust bundle plus the CAs that it lacks, without which the update could not connect to any member. */
 export function withMissingCas(bundle: Trust | undefined, found: Finding): Trust | undefined {
   return found?.unknown === undefined ? bundle : mergeTrust(bundle, { pem: found.unknown });
 }
 
 /**
- * The problem if TLS is to be removed, but the leaves are unusable and nobody issues new ones. Members on the bridge
- * still need them while they restart.
+ * The problem to report if TLS is being removed, but the certificates are unusable and nobody issues new ones. Members
+ * on the `bridge` stage still need them while they restart.
  */
 function noWayOut({ name }: EtcdSpec, reason: string): CodedProblem {
   return {

@@ -28,11 +28,11 @@ import { afterVersion, beforeVersion } from "./version";
 interface RestartWork {
   plan: Plan;
   rendering: Rendering;
-  /** Whether its last template is the one that Pulumi applies as well. */
+  /** Whether the plan's last template is the one that Pulumi also applies. */
   isFinal?: boolean;
 }
 
-/** Restarts the members by a plan. */
+/** Restarts the members according to a plan. */
 const restartMembers: Action<RestartWork> = {
   readOnly: "plan",
 
@@ -69,8 +69,8 @@ const restartMembers: Action<RestartWork> = {
 };
 
 /**
- * Members read the trust bundle when they start. They stay on their stage. Members that trust the CAs already are not
- * restarted, unless they have to mount other Secrets before the CA of their certificates is dropped.
+ * Restarts members so that they load the trust bundle, without changing their stage. Members that already trust the CAs
+ * are not restarted, unless they have to mount different Secrets before the CA of their certificates is dropped.
  */
 export async function rollToTrustBundle(update: Update, bundle: Trust, settled: Trust): Promise<void> {
   const { observation } = await update.look();
@@ -92,7 +92,7 @@ export async function rollToTrustBundle(update: Update, bundle: Trust, settled: 
   await rollEarly(update, { plan, rendering });
 }
 
-/** Restarts members that could not mount the Secrets of the spec earlier. */
+/** Restarts members that could not mount the spec's Secrets earlier. */
 export async function rollToNewSecrets(update: Update): Promise<void> {
   const state = await update.look();
   const { observation } = state;
@@ -102,8 +102,9 @@ export async function rollToNewSecrets(update: Update): Promise<void> {
 }
 
 /**
- * Restarts members ahead of `rollToConfig`, with the etcd release that they run. After a reverted upgrade that is not the release
- * of the spec: the cluster has to be prepared for it before the first restart.
+ * Restarts members ahead of `rollToConfig`, normally on the etcd release that they already run. After a reverted
+ * upgrade they run a different release than the spec's, so the cluster must be prepared for it before the first
+ * restart.
  */
 async function rollEarly(update: Update, { plan, rendering }: RestartWork): Promise<void> {
   if (restarts(plan)) await takeSafetySnapshot(update);
@@ -112,7 +113,7 @@ async function rollEarly(update: Update, { plan, rendering }: RestartWork): Prom
   await update.do(restartMembers, { plan, rendering });
 }
 
-/** The last rolling restarts of an update. `drops`: whether members stop trusting a CA. */
+/** The last rolling restarts of an update. `drops` says whether members stop trusting a CA. */
 export async function rollToConfig(update: Update, drops: boolean): Promise<void> {
   const { plan, rendering } = planFinal(update.request, await update.look(), drops ? "drop-old-ca" : undefined);
   if (restarts(plan) && (drops || changesTlsOrVersion(update))) await takeSafetySnapshot(update);
@@ -121,13 +122,13 @@ export async function rollToConfig(update: Update, drops: boolean): Promise<void
   await update.do(afterVersion, left);
 }
 
-/** Apart from changes of the trusted CAs, which come first. */
+/** Ignores changes to the trusted CAs, which come earlier in the update. */
 function changesTlsOrVersion({ previous, request: { spec } }: Update): boolean {
   const { kind } = classify(previous, spec);
   return ["add", "remove", "reissue", "rotate"].includes(kind) || previous?.version !== spec.version;
 }
 
-/** What is left to do until every member runs the template of the spec. */
+/** Plans the restarts that remain until every member runs the spec's template. */
 export function planFinal(request: UpdateRequest, state: State, reason?: RollingRestart["reason"]): RestartWork {
   const rendering = renderingOf(request, state);
   return { rendering, plan: planRestarts(state.observation, rendering, finalStage(request.spec), reason) };

@@ -22,7 +22,7 @@ import { repairTrust } from "./repair";
 const UNKNOWN_VERSION =
   "no member reports its etcd version now: further steps for the change of etcd:version are known when the members serve again";
 
-/** Prepares the cluster for another etcd version, before the first member runs it. The result: the steps for afterwards. */
+/** Prepares the cluster for a new etcd version before the first member runs it. Returns the steps for afterwards. */
 export const beforeVersion: Action<Plan, VersionStep[]> = {
   keepsState: true,
   readOnly: "assume",
@@ -37,7 +37,7 @@ export const beforeVersion: Action<Plan, VersionStep[]> = {
     ),
 };
 
-/** Does those steps, and waits until the cluster speaks the new version. */
+/** Runs the steps that `beforeVersion` returned, and waits until the cluster version is the new one. */
 export const afterVersion: Action<VersionStep[]> = {
   keepsState: true,
   readOnly: "plan",
@@ -51,8 +51,8 @@ export const afterVersion: Action<VersionStep[]> = {
 };
 
 /**
- * Fails if no member has got as far as starting another minor release. Otherwise Pulumi would record that release, and the way
- * back would count as a downgrade, which needs an answer of the members.
+ * Fails if no member got as far as starting the new minor release. Otherwise Pulumi would record that release, and
+ * reverting would count as a downgrade, which needs the members to answer.
  */
 async function assertStarted(cluster: Cluster, previous: EtcdSpec | undefined): Promise<void> {
   if (!previous || minorOf(previous.version) === minorOf(cluster.spec.version)) return;
@@ -80,7 +80,7 @@ async function planPreparation(
   return { steps: before, notes, after: { isPrepared: restarts(plan) }, result };
 }
 
-/** `isNeeded`: whether the members' silence would refuse the update. */
+/** `isNeeded` says whether the update would be refused if no member answered. */
 async function reportedVersions(planning: Planning, isNeeded: boolean): Promise<LiveVersions> {
   const { cluster, pods } = (await planning.live()).observation;
   const live = await readVersions(cluster, pods);
@@ -92,7 +92,7 @@ async function assumedVersions({ previous }: Planning): Promise<LiveVersions> {
   const { version: server, replicas } = previous!;
   const minor = minorOf(server);
   const names = Array.from({ length: replicas }, (_, ordinal) => memberName(previous!, ordinal));
-  // Nobody knows whether members have a snapshot, so the step that makes them write one is in the plan.
+  // It is unknown whether members have a snapshot, so assume none. The plan then has the step that writes one.
   const versions = { server, cluster: minor, storage: `${minor}.0`, snapshots: 0 };
   return { members: names.map((name) => ({ name, ...versions })), silent: [] };
 }

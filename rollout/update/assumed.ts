@@ -15,14 +15,14 @@ import { Cluster } from "../cluster";
 import type { EtcdPort, KubePort, KubePorts, LivePod, LiveWorkload } from "../ports";
 import { runningRelease } from "../restarts";
 
-/** The workload after an update to this spec, without an owner. `bundle`: the trust bundle, PEM, if it is known. */
+/** The workload as it is after an update to this spec, without an owner. `bundle` is the trust bundle (PEM), if known. */
 export function finalWorkload(spec: EtcdSpec, bundle: string | undefined): KubeObject {
   const revision = spec.tls && bundle !== undefined ? { trustRevision: trustRevision(bundle) } : {};
   const template = { stage: finalStage(spec), ...revision, defaults: offlinePodDefaults(spec) };
   return renderWorkload(spec, template, { intermediate: true });
 }
 
-/** The issuer of `tls.issuer`, and the Certificates. */
+/** The objects for `tls.issuer`, plus the Certificates. */
 export function certManagerObjects(spec: EtcdSpec): KubeObject[] {
   return [...renderIssuer(ownIssuerOf(spec)), ...renderCertificates(spec)];
 }
@@ -33,8 +33,8 @@ export function assumedSpec({ migrate: _, ...spec }: EtcdSpec): EtcdSpec {
 }
 
 /**
- * The state that a plan for GitOps assumes, since it has no access to the cluster: every member is healthy and runs `object`,
- * the workload that was rendered from the spec `from`. The first member leads.
+ * The state that a GitOps plan assumes, since it has no access to the cluster: every member is healthy and runs
+ * `object`, the workload rendered from the `from` spec. The first member is the leader.
  */
 export function assumedState(from: EtcdSpec, to: EtcdSpec, object: KubeObject, bundle: string | undefined): State {
   const { template } = object.spec as { template: { metadata: { annotations: Record<string, string> } } };
@@ -77,7 +77,7 @@ export function assumedState(from: EtcdSpec, to: EtcdSpec, object: KubeObject, b
   };
 }
 
-/** What a plan reads beyond the state: the trust bundle. Secrets and other objects count as absent. */
+/** Stub ports for planning. They serve only the trust bundle; Secrets and other objects appear not to exist. */
 function assumedPorts(trustBundle: Record<string, string> | undefined): KubePorts {
   const kube: Partial<KubePort> = {
     configMapData: async () => trustBundle,

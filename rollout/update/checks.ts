@@ -16,10 +16,10 @@ import { checkDiskSpace } from "./disk-space";
 import { REQUEST_RULES } from "./order";
 import { checkPods } from "./pods";
 
-/** The checks of the cluster as it is, before anything is planned. */
+/** Checks of the live cluster, which run before anything is planned. */
 export const CHECKS_BEFORE: Check[] = [checkOldMembers, checkMembers];
 
-/** The checks of the whole plan, and what every preview says at its end. */
+/** Checks of the finished plan, and the notes and warnings that end every preview. */
 export const CHECKS_AFTER: Check[] = [
   checkPods,
   checkHealth,
@@ -40,25 +40,25 @@ export async function checkMembers(planning: Planning): Promise<Part> {
 }
 
 /**
- * Throws `Refusal` if the data does not fit a lowered quota. Both halves of an update restart members with the new flags, and
- * Pulumi checks each half right before it, also without a preview.
+ * Throws `Refusal` if the data does not fit a lowered quota. Both halves of an update restart members with the new
+ * flags, and Pulumi checks each half right before running it, even without a preview.
  */
 async function assertQuota(observation: Observation, spec: EtcdSpec, previous?: EtcdSpec): Promise<void> {
   const problems = await lowerQuotaProblems(observation, spec, previous);
   if (problems.length === 0) return;
-  // A restore brings other data, and its trial judges the size of that.
+  // A restore replaces the data, and the restore's trial run checks the size of the new data.
   const review = await reviewRequests(REQUEST_RULES, observation, { spec, previous }, DESTRUCTIVE);
   if (dueSource(review) === undefined && review.ledger.restoring?.phase === undefined) refuse(problems);
 }
 
-/** Throws `Refusal` if the plan needs healthy members, and neither finds nor makes them so. */
+/** Throws `Refusal` if the plan needs healthy members, but they are unhealthy and the plan does not repair them. */
 async function checkHealth(planning: Planning): Promise<Part> {
   const needing = planning.parts.filter(({ health }) => health);
   if (needing.length === 0 || planning.parts.some(({ mends }) => mends)) return {};
   const restart = needing.find(({ health }) => health?.restarts);
   const earlier = needing.slice(0, restart && needing.indexOf(restart)).map(({ health }) => health!);
   const { observation, bundle } = await planning.live();
-  // The update adds CAs to the trust bundle first. Members may serve certificates of these already.
+  // The update adds CAs to the trust bundle first. Members may already serve certificates signed by those CAs.
   const pem = mergeTrust(bundle, restart && (restart.before.bundle ?? bundle))?.pem;
   const cluster = pem === undefined ? observation.cluster : observation.cluster.trusting(pem);
   const leaving = restart ? undefined : earlier.flatMap((health) => health.leaving ?? []);
@@ -67,7 +67,7 @@ async function checkHealth(planning: Planning): Promise<Part> {
   return restart ? { warnings: unreadyMemberWarnings(observation, planning.parts) } : {};
 }
 
-/** One member that is down passes the check above, because its restart may bring it back. */
+/** `checkHealth` tolerates one member that is down, because its restart may bring it back. */
 function unreadyMemberWarnings({ cluster, pods }: Observation, parts: readonly Part[]): string[] {
   const steps = parts.flatMap((part) => part.steps ?? []);
   return pods
@@ -78,7 +78,7 @@ function unreadyMemberWarnings({ cluster, pods }: Observation, parts: readonly P
     );
 }
 
-/** Without this, the plan would say that all is well for clients, because the update itself cuts nobody off. */
+/** Reports an existing outage. The update itself locks nobody out, so the plan would otherwise say clients are fine. */
 export async function mentionOutage(planning: Planning): Promise<Part> {
   const { observation } = await planning.live();
   if (observation.blamed) return { outage: "all clients are refused while the alarm CORRUPT is raised" };
@@ -87,7 +87,7 @@ export async function mentionOutage(planning: Planning): Promise<Part> {
   return lacksQuorum(observation) ? { outage: "clients cannot write while the cluster has no quorum" } : {};
 }
 
-/** Whoever reverts the commit that turned authentication on expects the clients that it has locked out to work again. */
+/** Someone who reverts the commit that enabled authentication expects locked-out clients to work again, so warn them. */
 async function mentionKeptAuthentication({ cluster, previous }: Planning): Promise<Part> {
   if (!previous?.auth?.enabled || cluster.spec.auth?.enabled !== undefined) return {};
   return {
@@ -102,14 +102,14 @@ function lacksQuorum({ cluster, workload, pods, members }: Observation): boolean
   return 2 * pods.filter(({ ready }) => ready).length <= cluster.spec.replicas;
 }
 
-/** Tells at once, because a refusal ends the preview before its warnings are printed. */
+/** Warns immediately, because a refusal ends the preview before its collected warnings are printed. */
 export async function warnWithoutQuorum(observation: KubeObservation, previous: EtcdSpec | undefined): Promise<void> {
   const { cluster, pods, blamed, silence } = observation;
   const { spec, ports } = cluster;
   if (blamed) return ports.report.warn?.(`${silence}. See docs/recovery.md#etcd_data_corrupt`);
   if (!lacksQuorum(observation)) return;
   const ready = pods.filter((pod) => pod.ready).length;
-  // Without an answer, the observation counts pods, and somebody may have scaled the workload down.
+  // If no member answers, the observation counts pods instead, and somebody may have scaled the workload down.
   const members = Math.max(spec.replicas, previous?.replicas ?? 0);
   const state = `the cluster has no quorum, and accepts no writes: ${ready} of ${members} members are ready`;
   const causes = await Promise.all([lostDataCause(observation), oldMembersCause(observation)]);

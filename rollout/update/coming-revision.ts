@@ -4,8 +4,8 @@ import { issuersOf } from "../sources";
 import { revisionOf } from "../x509";
 
 /**
- * The revision of the trust bundle at the end of a plan, if that is known. An issuer that hides its CA is assumed to keep it: the
- * plan has no restart for another one either, and says that there may be more.
+ * The revision of the trust bundle at the end of the plan, if known. An issuer that does not reveal its CA is assumed
+ * to keep it. The plan assumes the same: it has no restarts for a new CA, and only says that more may follow.
  */
 export async function comingRevision(planning: Planning): Promise<{ trustRevision?: string }> {
   const { request, previous, parts } = planning;

@@ -5,8 +5,8 @@ import { deletedClaim, keepsVolume } from "../data";
 import type { LivePod } from "../ports";
 
 /**
- * Returns warnings of claims that the next eviction would end, and refuses a plan that restarts their members. A repair of other members goes
- * ahead.
+ * Returns warnings about PVCs that are being deleted and would disappear at the next eviction. Refuses a plan that
+ * restarts their members, unless the plan repairs other members.
  */
 export async function checkDeletedClaims(planning: Planning): Promise<string[]> {
   const {
@@ -20,7 +20,7 @@ export async function checkDeletedClaims(planning: Planning): Promise<string[]> 
   return found.map(({ rule, fix }) => `${rule}. ${fix}`);
 }
 
-/** Without the members to which the plan gives new volumes. */
+/** Excludes members that get a new volume in this plan. */
 async function withDeletedClaims(planning: Planning): Promise<LivePod[]> {
   const { cluster, pods } = (await planning.live()).observation;
   const { newVolumes = [] } = await planning.look();

@@ -6,8 +6,8 @@ import type { LivePod } from "../ports";
 import { judgeSpace, startSpaceProblem } from "../scheduling";
 
 /**
- * Throws `Refusal` if the plan restarts a member that has no room to start again. Of any other such member it warns, because
- * a drain or a reboot would stop it for good.
+ * Throws `Refusal` if the plan restarts a member that lacks the free space to start again. If such a member is not
+ * restarted, this only warns, because a drain or a reboot would leave it unable to start.
  */
 export async function checkDiskSpace(planning: Planning): Promise<Part> {
   const { observation } = await planning.live();
@@ -26,7 +26,7 @@ export async function checkDiskSpace(planning: Planning): Promise<Part> {
     }),
   );
   const all = found.flat();
-  // Nothing may keep the update from bringing back a member that is down. The others are checked again before they stop.
+  // Never block an update that may bring back a member that is down. The others are checked again before they stop.
   const blocking = observation.pods.every(({ ready }) => ready) ? all.filter(({ restarts }) => restarts) : [];
   const { problems, warnings } = judgeSpace(
     spec,
@@ -37,7 +37,7 @@ export async function checkDiskSpace(planning: Planning): Promise<Part> {
   return { warnings: [...warnings, ...others.map(({ problem }) => describeProblem(problem))] };
 }
 
-/** For the first half of an update, which leaves the warnings to the second. */
+/** `checkDiskSpace` for the first half of an update, which leaves the warnings to the second half. */
 export async function assertDiskSpace(planning: Planning): Promise<Part> {
   if (planning.parts.some(({ steps }) => steps?.some(({ kind }) => kind === "restart"))) await checkDiskSpace(planning);
   return {};
@@ -51,7 +51,7 @@ function grows(step: PlanStep, pod: LivePod): boolean {
   return step.kind === "grow-volumes" && concerns(step, pod);
 }
 
-/** Whether the member has another database file afterwards, of which a preview knows nothing. */
+/** Whether the step rewrites the member's database file. A preview cannot know the new size. */
 function shrinksFile(step: PlanStep, pod: LivePod): boolean {
   const effect = effectOf(step);
   return (

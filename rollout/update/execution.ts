@@ -15,10 +15,10 @@ import type { KubePorts } from "../ports";
 import { NO_REQUESTS, type RequestKind, type Review, recordReview, reviewRequests } from "../requests";
 import { REQUEST_RULES } from "./order";
 
-/** The update: runs each action, which records its finished steps. */
+/** Runs an update. Each action records the steps that it completes. */
 export class Execution implements Running {
   review = NO_REQUESTS;
-  /** The last observation; absent after an action that may have changed the cluster. */
+  /** The latest observation; cleared after any action that may have changed the cluster. */
   private state: State | undefined;
   private readonly done = new Set<AnyAction>();
 
@@ -86,8 +86,8 @@ export class Execution implements Running {
 }
 
 /**
- * Runs one half of an update on Kubernetes, under the cluster's Lease. A failure becomes an Event
- * of the workload. A refusal does not: it changes nothing, and may concern a cluster of another stack.
+ * Runs one half of an update on Kubernetes, holding the cluster's Lease. A failure is recorded as an Event on the
+ * workload. A refusal is not: it changes nothing, and the cluster may belong to another stack.
  */
 export async function execute<T>(
   ports: KubePorts,
@@ -104,7 +104,7 @@ export async function execute<T>(
     await withSplitAdvice(new Cluster(ports, spec), error);
     await explainFailure(new Cluster(ports, spec), error);
     const message = (error as Error).message.replaceAll("\n", "; ");
-    // Pulumi may end this process immediately afterwards.
+    // Wait for the Event to be written, because Pulumi may kill this process right after the error.
     if (!(error instanceof Refusal))
       await ports.events?.write(spec, { type: "Warning", reason: "UpdateFailed", message });
     throw error;

@@ -28,25 +28,25 @@ export interface TrustRequest extends UpdateRequest {
 }
 
 export interface TrustPreview extends Findings {
-  /** The texts of the steps. */
+  /** The steps, as text. */
   plan: string[];
-  /** What the trust bundle will hold in the end, PEM; absent if the preview cannot know it. */
+  /** The final trust bundle (PEM); absent if the preview cannot know it. */
   settled?: string;
   /** Whether a CA has to be added to the trust bundle, or members have to be restarted to trust it. */
   unfinished: boolean;
-  /** The workloads whose tokens its steps invalidate; absent if there are none. */
+  /** The workloads whose auth tokens these steps invalidate; absent if there are none. */
   staleTokens?: string[];
-  /** Whether the cluster has never formed, and is created again. */
+  /** Whether the cluster never formed and will be recreated. */
   startsOver?: true;
-  /** Whether an issuer cannot be asked, so that `settled` keeps every CA. */
+  /** Whether an issuer is unavailable, in which case `settled` keeps every CA. */
   isProvisional?: true;
 }
 
 export interface TrustOutcome extends UpdateRecord {
-  /** What the trust bundle holds now, PEM: every CA that some member or leaf certificate still needs. */
+  /** The current trust bundle (PEM): every CA that some member or certificate still needs. */
   caBundle: string;
   revision: string;
-  /** What it will hold once nothing of the old CA is served any more, PEM. */
+  /** The final trust bundle (PEM), for when no certificate from the old CA is in use any more. */
   settled: string;
 }
 
@@ -86,8 +86,9 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
 }
 
 /**
- * Whether an issuer with an unknown CA will issue certificates in this update: then the update must first learn its CA.
- * So it must if the trusted CA expires soon. The question for a renewed intermediate has its own probe, which may fail.
+ * Whether an issuer with an unknown CA will issue certificates in this update, so that the update must discover its CA
+ * first. The same applies if the trusted CA expires soon. The check for a renewed intermediate does not count: it uses
+ * a separate test certificate, and is allowed to fail.
  */
 async function willIssue(cluster: KubeCluster, request: LeafRequest): Promise<boolean> {
   const steps = await sourceOf(cluster.spec).preview(cluster, request);
@@ -95,8 +96,8 @@ async function willIssue(cluster: KubeCluster, request: LeafRequest): Promise<bo
 }
 
 /**
- * Adds the CAs of the spec's certificates to the trust bundle, and restarts the members that must read it. A leaf
- * certificate of a new CA may be issued only afterwards.
+ * Adds the CAs of the spec's certificates to the trust bundle, and restarts the members that need to load it. A new CA
+ * must not issue any certificate before that.
  */
 export function extendTrust(ports: KubePorts, request: TrustRequest): Promise<TrustOutcome> {
   const run = (execution: Execution): Promise<TrustOutcome> => runFirstHalf(execution, request);
@@ -115,7 +116,7 @@ async function runFirstHalf(execution: Execution, request: TrustRequest): Promis
   await relabelKeptObjects(execution);
   await noteStaleTokens(cluster as KubeCluster, request.staleTokens);
   const settled = (await beforeCertificates(execution))!.pem!;
-  // Somebody may have deleted it since.
+  // Somebody may have deleted the trust bundle in the meantime.
   await restoreBundle(execution);
   const caBundle = (await execution.look()).bundle?.pem;
   if (caBundle === undefined)

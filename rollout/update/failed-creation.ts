@@ -8,8 +8,8 @@ import { overriding } from "./overriding";
 import { Planner } from "./planner";
 
 /**
- * The cluster as an update sees it after a failed attempt to create it. Pulumi's state has the workload, so that must stay.
- * It is hidden instead, with the claims that go, and the update takes the ordinary steps of a new cluster.
+ * The cluster as an update sees it after a failed install. The workload is in Pulumi's state, so it cannot be deleted.
+ * This view hides it, along with the PVCs to be discarded, so that the update takes the usual steps for a new cluster.
  */
 function asNew(ports: KubePorts, spec: EtcdSpec, { discarded, seed }: Attempt): KubeCluster {
   const claims = [...discarded.map(({ claim }) => claim), ...(seed?.trials ?? [])];
@@ -33,7 +33,7 @@ export function withoutMember(ports: KubePorts, id: string | undefined): KubePor
   return { ...ports, etcd };
 }
 
-/** Begins the preview of either half. */
+/** Creates the planner for the preview of either half. */
 export async function planAhead(
   ports: KubePorts,
   request: UpdateRequest,
@@ -46,8 +46,8 @@ export async function planAhead(
 }
 
 /**
- * Runs a half of the update for a new cluster, if the attempt that its check has found is still there. `clears`: whether
- * this half replaces the members.
+ * Runs one half of the update as for a new cluster, provided that the failed install found by `check` is still there.
+ * `clears` says whether this half replaces the members.
  */
 export async function runAfterFailedCreation<T>(
   execution: Execution,
@@ -59,7 +59,7 @@ export async function runAfterFailedCreation<T>(
   const attempt = await cluster.despiteOutage(() => findAttempt(cluster, request, previous));
   if (!attempt) return run(execution);
   if (clears && attempt.seed) {
-    // Its workload is really gone afterwards, and the update creates the next one.
+    // In this case `startOver` really deletes the workload, and the update creates a new one.
     await execution.do(startOver, attempt);
     return run(execution);
   }

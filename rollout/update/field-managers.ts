@@ -1,7 +1,9 @@
 import type { KubeAction } from "../action";
 import { sharedManagers, shareFields } from "../checks";
 
-/** Comes before the engine or Pulumi writes the workload. It is no step, because it changes no field's value. */
+/**
+ * Runs before the engine or Pulumi writes the workload. The plan has no step for it, because it changes no field value.
+ */
 export const shareFieldOwnership: KubeAction = {
   needsKubernetes: true,
   keepsState: true,

@@ -2,24 +2,24 @@ import type { Part } from "../action";
 import { type Lockout, type PlanStep, recordedText } from "../plan";
 import { notesWithoutLeader } from "../restarts";
 
-/** What a preview has found. */
+/** The results of a preview. */
 export interface Findings {
   /** Empty if there is nothing to do. */
   steps: PlanStep[];
   notes: string[];
-  /** The note that names the present leader. */
+  /** The note that names the current leader. */
   leaderNote?: string;
-  /** What the user must see even if there are no steps, and in an update without a preview. */
+  /** Shown even if there are no steps, and in an update without a preview. */
   warnings?: string[];
-  /** Who loses access; absent if nobody does. */
+  /** The clients that lose access; absent if none do. */
   lockouts?: Lockout[] | undefined;
-  /** What clients cannot do even before the update, and why. */
+  /** An outage that already affects clients before the update, and its cause. */
   outage?: string;
   /** Whether the update may have steps that this preview could not see. */
   isPartial?: true;
 }
 
-/** The findings of the parts that a preview shows. It has the warnings of all. */
+/** Collects steps and notes from the parts that the preview shows, and warnings from all parts. */
 export function findingsOf(shown: Part[], all: Part[]): Findings {
   const lastRestart = shown.findLast(({ place, notes = [] }) => place === "rolling-restart" && notes.length > 0);
   const placed = (parts: Part[]): Part[] => {
@@ -42,12 +42,12 @@ export function withPlan<const T extends Findings>(found: T): T & { plan: string
   return { ...found, plan: found.steps.map(recordedText) };
 }
 
-/** Puts more lockouts before those that were found. */
+/** Prepends more lockouts to those in `found`. */
 export function withLockouts<T extends Pick<Findings, "lockouts">>(found: T, more?: Pick<Findings, "lockouts">): T {
   return more?.lockouts ? { ...found, lockouts: [...more.lockouts, ...(found.lockouts ?? [])] } : found;
 }
 
-/** The plan of a whole update. The first half looks before anything changes, so its leader and its lockouts count. */
+/** Merges the plans of both halves. The first half observes the unchanged cluster, so its leader and lockouts win. */
 export function joinHalves(first: Findings | undefined, second: Findings): Findings {
   if (!first) return second;
   const { lockouts = [], leaderNote = second.leaderNote } = first;

@@ -44,17 +44,17 @@ import { Planner } from "./planner";
 import { type Outcome, outcomeOf, type Preview, previewOf } from "./rollout";
 import { wholeUpdate } from "./whole";
 
-/** The last update: its spec and CAs. */
+/** The spec and CAs of the previous update. */
 export type EarlierHosts = Pick<HostsRequest, "spec" | "ca">;
 
 export interface HostsPreview extends Preview {
-  /** The members that are down or have no data, each with its reason. */
+  /** The members that are down or have no data, each with the reason. */
   drift: string[];
-  /** Whether the update uses up the value of `discardData`. */
+  /** Whether the update consumes the one-time value of `discardData`. */
   discards: boolean;
 }
 
-/** Brings the members in line with the list of hosts and with the requests. A cluster that does not run yet has none. */
+/** Reconciles the membership with the host list and the one-time requests. Skipped if the cluster is not running yet. */
 async function reconcileMembership(update: Update, work: HostsWork): Promise<void> {
   const { start, facts, isKnown } = work.presence;
   await update.do(takeOwnership, work);
@@ -66,7 +66,7 @@ async function reconcileMembership(update: Update, work: HostsWork): Promise<voi
   if (!update.review.ends) await update.do(uninstallDropped, work);
 }
 
-/** The same update as on Kubernetes, and around its halves what controllers and Pulumi do there. */
+/** The same two halves as on Kubernetes, plus the work that controllers and Pulumi would do around them there. */
 async function updateHosts(update: Update, work: HostsWork): Promise<OperationKind> {
   let hasNewLeaves = false;
   const firstHalf = async (): Promise<Trust | undefined> => {
@@ -80,7 +80,7 @@ async function updateHosts(update: Update, work: HostsWork): Promise<OperationKi
     (await update.do(wholeUpdate, { firstHalf }));
   await update.do(close, work);
   await update.do(settleHosts);
-  // New certificates of a trusted CA are not in the spec, so the comparison of specs does not find them.
+  // New certificates from a trusted CA do not change the spec, so comparing specs does not detect them.
   return hasNewLeaves && (kind === "none" || kind === "template") ? "reissue" : kind;
 }
 
@@ -94,7 +94,7 @@ async function hostsSequence(update: Update, work: HostsWork): Promise<Result> {
 
 type Result = Pick<HostsPreview, "operation" | "drift">;
 
-/** An update reads the hosts again once members have come and gone. A preview cannot, and may end here. */
+/** An update reads the hosts again after adding and removing members. A preview cannot, so it may stop here. */
 const updateMembers: Action<HostsWork, Result> = {
   readOnly: "plan",
 
@@ -120,14 +120,14 @@ const updateMembers: Action<HostsWork, Result> = {
   },
 };
 
-/** Throws `Refusal` if a fixed key has changed. No host is asked: a changed address may lead to any machine. */
+/** Throws `Refusal` if an immutable key has changed. Contacts no host, since a changed address could be any machine. */
 export function assertSamePlace(spec: EtcdSpec, earlier: EarlierHosts | undefined): void {
   if (earlier) refuse(fixedProblems(earlier.spec, spec, diffSpecs(earlier.spec, spec)).map(withoutCode));
 }
 
 /**
- * Previews an update of hosts, without changing anything. Throws `Refusal`, or `HostError` if a host cannot be reached.
- * `isEarly`: see `HostsWork`.
+ * Previews an update of hosts, without changing anything. Throws `Refusal`, or `HostError` if a host is unreachable.
+ * See `HostsWork` for `isEarly`.
  */
 export async function previewHosts(
   ports: HostsPorts,
@@ -137,7 +137,7 @@ export async function previewHosts(
 ): Promise<HostsPreview> {
   assertSamePlace(request.spec, earlier);
   const faults = isEarly ? [] : await handedProblems(ports, request);
-  // A takeover says what to pass instead, together with all else that the program lacks.
+  // For an adoption, `checkHosts` goes first: it says what to pass instead, along with all else the program lacks.
   if (!request.program) refuse(faults);
   const { spec } = isEarly ? request : withCas(request);
   const cluster = new Cluster(ports, spec);
@@ -162,15 +162,13 @@ export async function previewHosts(
   return { ...withLockouts(preview, lockouts || {}), discards: presence.discards };
 }
 
-/** Undefined as long as the CA does not exist. */
+/** Returns undefined if the CA does not exist yet. */
 function givenTrust({ ca = "", leaves }: HostsRequest): Trust | undefined {
   if (certificatesOf(ca).length === 0) return undefined;
   return { pem: ca, server: anchorsOf(leaves.server?.certificate ?? "", ca).join("") || undefined };
 }
 
-/**
- * Carries out an update of hosts: installs missing members, and updates running ones. Only one update runs at a time.
- */
+/** Runs an update of hosts: installs missing members and updates running ones. Only one update runs at a time. */
 export async function carryOutHosts(
   ports: HostsPorts,
   request: HostsRequest,
@@ -180,7 +178,7 @@ export async function carryOutHosts(
   // A certificate may have expired since the preview.
   refuse(await handedProblems(ports, request));
   const { spec } = withCas(request);
-  // Before the Lease, which is a file on the first host.
+  // Check the hosts before taking the Lease, which is a file on the first host.
   await checkHosts(ports, { ...request, spec });
   await readPresence(ports, request, earlier?.spec);
   return withLease(ports, request.spec, request.holder, async (guarded) => {

@@ -18,15 +18,15 @@ import { readVersions } from "../restarts";
 export interface ComingUpdate {
   previous: EtcdSpec | undefined;
   steps: PlanStep[];
-  /** On hosts: whether the binary is that of `binary.file`. */
+  /** Hosts only: whether the binary is copied from `binary.file`. */
   isCopied?: boolean;
 }
 
 type Versions = Record<string, string | undefined>;
 
 /**
- * Warns of the known bugs of the etcd that members run after an update. It is no part of the plan: it says nothing about what
- * the update does to clients, and a member or host that does not answer must not fail it.
+ * Warns about known bugs in the etcd version that members will run after the update. This is kept out of the plan: it
+ * says nothing about the update's effect on clients, and an unresponsive member or host must not make it fail.
  */
 export async function warnOfKnownBugs(cluster: Cluster, update: ComingUpdate): Promise<void> {
   const { spec, ports } = cluster;
@@ -34,7 +34,7 @@ export async function warnOfKnownBugs(cluster: Cluster, update: ComingUpdate): P
   const look = (): Promise<Observation | undefined> => (observed ??= observe(cluster).catch(tolerate(...ANY_FAILURE)));
   const hasBugs = (version: string): boolean => bugsOf(version, spec, true).length > 0;
   const running = isNamedByTag(spec) ? {} : await runningVersions(await look());
-  // Asking the hosts costs a command on each.
+  // Return early if possible, because querying the hosts runs a command on each one.
   const staysSound = (name: string): boolean =>
     name in running && !hasBugs(running[name]!) && !restarts(spec, update, name);
   if (namesOf(spec).every(staysSound)) return;
@@ -49,7 +49,7 @@ export async function warnOfKnownBugs(cluster: Cluster, update: ComingUpdate): P
   if (warning) ports.report.warn?.(describeProblem(warning));
 }
 
-/** A digest wins over the tag, which people forget when they change one of them. */
+/** A digest overrides the tag, and people forget to update one when they change the other. */
 function isNamedByTag({ image }: EtcdSpec): boolean {
   return versionInTag(image) !== undefined && !image.includes("@");
 }
@@ -58,26 +58,26 @@ function namesOf(spec: EtcdSpec): string[] {
   return Array.from({ length: spec.replicas }, (_, ordinal) => memberName(spec, ordinal));
 }
 
-/** Whether the config has another image or binary than in the last update. */
+/** Whether the image or binary has changed since the last update. */
 function isReplaced({ image, hosts }: EtcdSpec, { previous }: ComingUpdate): boolean {
   return previous !== undefined && (previous.image !== image || previous.hosts?.binary !== hosts?.binary);
 }
 
 function restarts(spec: EtcdSpec, update: ComingUpdate, name: string): boolean {
   const { previous, steps } = update;
-  // A preview that lacks the certificates may end before it plans the restarts.
+  // A preview that does not have the certificates yet may stop before it plans the restarts.
   if (isReplaced(spec, update) || (previous && previous.restartToken !== spec.restartToken)) return true;
   return steps.some(({ kind, member }) => kind === "restart" && member === name);
 }
 
 function versionsAfter(spec: EtcdSpec, update: ComingUpdate, running: Versions, installed: Versions): string[] {
-  // Members differ after an interrupted change of the image, also if that was reverted.
+  // Members run different versions after an interrupted image change, even if it was reverted.
   const keepsImage = !isReplaced(spec, update) && new Set(Object.values(running)).size === 1;
   return namesOf(spec).flatMap((name) => {
     if (!restarts(spec, update, name)) return running[name] ?? installed[name] ?? configuredVersion(spec);
     if (!spec.hosts) return (keepsImage ? running[name] : undefined) ?? configuredVersion(spec);
     if (!isReplaced(spec, update)) return installed[name] ?? running[name] ?? spec.version;
-    // On hosts, a `version` that stays says nothing about another binary.
+    // On hosts, an unchanged `version` says nothing about the version of a new binary.
     return installed[name] ?? (update.previous?.version === spec.version ? [] : spec.version);
   });
 }

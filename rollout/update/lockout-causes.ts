@@ -20,7 +20,7 @@ import { networkCauses } from "./narrowing/network";
 import { flagCauses, protocolCauses } from "./narrowing/protocol";
 import { userCauses } from "./narrowing/users";
 
-/** What the trust bundle will hold in the end; undefined if a preview cannot know it. */
+/** The final trust bundle; undefined if a preview cannot know it. */
 export type ComingTrust = Trust | undefined;
 
 const PLAINTEXT = "`etcd:tls.client.alsoPlaintext: true`";
@@ -28,11 +28,11 @@ const PAUSE = "`etcd:tls.pauseCAChange: true`";
 
 interface Found {
   causes: Cause[];
-  /** The names of the present server certificate. */
+  /** The names in the current server certificate. */
   servedNames?: string[] | undefined;
 }
 
-/** Compares with the running members, so an update that resumes warns again. */
+/** Finds the changes that may lock clients out. Compares with the running members, so a resumed update warns again. */
 export async function findCauses(planning: Planning, trust: ComingTrust, handed: Handed): Promise<Found> {
   const {
     previous,
@@ -71,7 +71,7 @@ export async function findCauses(planning: Planning, trust: ComingTrust, handed:
   return { causes, servedNames: server?.served.names };
 }
 
-/** During a pause, members go on with their server certificate. The update that ends it compares the two. */
+/** A paused CA rotation keeps the old server certificate. The update that ends the pause compares old and new. */
 async function keepsServer(planning: Planning, trust: ComingTrust): Promise<boolean> {
   if (!planning.request.spec.tls?.pauseCAChange) return false;
   return (
@@ -80,7 +80,7 @@ async function keepsServer(planning: Planning, trust: ComingTrust): Promise<bool
   );
 }
 
-/** The spec whose Secrets pods may still use: a pause keeps those from before it. */
+/** The spec whose Secrets pods may still use. A paused CA rotation keeps the Secrets from before the pause. */
 export function formerSpec({ previous, request: { spec, formerTls } }: Planning): EtcdSpec | undefined {
   return previous && formerTls && !spec.tls?.pauseCAChange ? { ...previous, tls: formerTls } : previous;
 }
@@ -89,7 +89,7 @@ function keepsOldFiles(client: VisibleClient): boolean {
   return usesOurFiles(client) && !client.keepsUp;
 }
 
-/** It may have a certificate from elsewhere, which the preview does not read. */
+/** The client may still have a certificate from elsewhere, which the preview does not read. */
 async function lacksOurCertificate(client: VisibleClient): Promise<boolean> {
   return client.leaves.length === 0 && usesTls(client);
 }
@@ -140,7 +140,10 @@ async function caCauses(planning: Planning, trust: ComingTrust): Promise<Cause[]
   ];
 }
 
-/** An issuer such as Vault shows its CA only when it signs. That alone is no reason to warn of a rotation or another name. */
+/**
+ * An issuer such as Vault reveals its CA only when it signs. That alone is no reason to warn when certificates are
+ * merely rotated or reissued with other names.
+ */
 function unknownCa(planning: Planning): Cause {
   const { spec } = planning.request;
   const { kind, caMayChange, changes } = classify(planning.previous, spec);
@@ -153,7 +156,7 @@ function unknownCa(planning: Planning): Cause {
 
 function newCa({ previous, request: { spec } }: Planning): Cause {
   const fix = `set ${PAUSE} until they have loaded the new files`;
-  // With another source, the pods must mount other Secrets.
+  // If the certificate source changes, a restart is not enough: the pods must mount different Secrets.
   const canRestart = !spec.tls!.secrets && !changesSource(previous, spec);
   return {
     kind: "ca",
@@ -165,7 +168,7 @@ function newCa({ previous, request: { spec } }: Planning): Cause {
   };
 }
 
-/** The server keeps its CA, but members refuse the client certificates of another. */
+/** The server keeps its CA, but members will reject client certificates from another CA that is being dropped. */
 function droppedCas({ cluster, previous }: Planning, bundle: Trust | undefined, { pem = "", coming }: Trust): Cause[] {
   const isRenewed = (ca: X509Certificate): boolean =>
     (coming?.keepsKey === true && coming.subject === inOneLine(ca.subject)) ||
@@ -203,7 +206,7 @@ function authCauses({ liveTls, lastTls }: Observation, { tls }: EtcdSpec): Cause
   ];
 }
 
-/** Only hosts have `verify`. */
+/** `client.auth: verify` exists only on hosts. */
 function commonNameCauses({ liveTls, cluster }: Observation, { tls }: EtcdSpec): Cause[] {
   const [before, after] = [liveTls?.client?.auth, tls!.client.auth];
   if (!cluster.signsIn || [before, after].sort().join() !== "required,verify") return [];
@@ -225,7 +228,7 @@ function nameCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
   const isNew = lists.includes(undefined);
   const gone = [...new Set(lists.flatMap((names) => names ?? []))].filter((name) => !wanted.includes(name));
   if (!isNew && gone.length === 0) return [];
-  // Only the certificates of `tls.clients` have an admitted name from the start. The others get it in this update.
+  // Only `tls.clients` certificates have an allowed name from the start. The others get one in this update.
   const lacksName = ({ leaves, keepsUp }: VisibleClient): boolean =>
     isNew &&
     !tls!.secrets &&
@@ -252,7 +255,7 @@ function secretCauses(previous: EtcdSpec | undefined, spec: EtcdSpec): Cause[] {
   const kept = ownCertificates(spec.tls).map(({ secretName }) => secretName);
   return ownCertificates(previous?.tls).flatMap(({ alias, secretName }): Cause[] => {
     const later = certificateOf(spec.tls, alias)?.secretName;
-    // The pause is the time for pods to move to the Secrets of another source.
+    // The pause gives pods time to move to the new source's Secrets.
     const moves = later !== undefined && changesSource(previous, spec);
     if (kept.includes(secretName) || (moves && spec.tls?.pauseCAChange)) return [];
     const entry = `etcd:${leafPath(alias)}`;

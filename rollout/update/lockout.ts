@@ -8,7 +8,7 @@ import type { Handed } from "./narrowing/certificates";
 
 const MAX_NAMES = 8;
 
-/** Call it after the first half of a rehearsal. Pods are listed only if there is a cause. */
+/** Call this after planning the first half. It lists pods only if some change could lock clients out. */
 export async function findLockouts(
   planning: Planning,
   trust: ComingTrust,

@@ -5,8 +5,8 @@ import { scaledDownProblems } from "../operations/resize";
 import { DESTRUCTIVE, dueSource, type RequestRule, reviewRequests } from "../requests";
 
 /**
- * Throws `Refusal` if no member answers, and somebody has scaled the workload down. Pulumi checks each half of an update right
- * before it, so this also comes before any change without a preview.
+ * Throws `Refusal` if no member answers and somebody has scaled the workload down. Pulumi checks each half right before
+ * running it, so this precedes any change even in an update without a preview.
  */
 export async function refuseScaledDown(planning: Planning, rules: RequestRule[]): Promise<Part> {
   const { observation } = await planning.live();
@@ -19,7 +19,7 @@ export async function refuseScaledDown(planning: Planning, rules: RequestRule[])
   return {};
 }
 
-/** Says what to do about members that run without a leader, unless the plan so far repairs them. */
+/** Adds advice about members that run without a leader, unless the plan so far repairs them. */
 export async function mentionCutOff(planning: Planning): Promise<Part> {
   const { observation, answers } = await planning.look();
   if (answers || !observation.pods.some(({ running, ready }) => running && !ready)) return {};

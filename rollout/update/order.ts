@@ -52,14 +52,18 @@ import { shareFieldOwnership } from "./field-managers";
 import { mentionCutOff, refuseScaledDown } from "./lost-quorum";
 
 /*
- * The order of an update, the same for `pulumi preview`, `pulumi up` and GitOps. It has two halves, between which Pulumi writes
- * the Certificates. A phase with nothing to do has no steps.
+ * The order of an update, which is the same for `pulumi preview`, `pulumi up` and GitOps. An update has two halves, and
+ * Pulumi writes the Certificates between them. A phase with nothing to do adds no steps.
  */
 
-/** The first half. Returns the CAs that members trust in the end; undefined if a preview cannot know them. */
+/**
+ * The first half: makes members trust the new CA before it signs anything. Returns the CAs that members trust once the
+ * whole update is done, or undefined if a preview cannot know them.
+ */
 export async function beforeCertificates(update: Update): Promise<Trust | undefined> {
   await update.check(refuseScaledDown, REQUEST_RULES);
-  // Members without TLS are not restarted in this half, so their requests can wait for the next, which knows the last config.
+  // This half restarts only members that use TLS. Without TLS, one-time requests (such as a restore) can wait for the
+  // second half, which knows the previous config.
   if (hasTlsMembers((await update.look()).observation)) {
     if ((await update.reviewRequests(DESTRUCTIVE)).ends) return undefined;
     await update.do(shareFieldOwnership);
@@ -69,7 +73,10 @@ export async function beforeCertificates(update: Update): Promise<Trust | undefi
   return trustNewCa(update);
 }
 
-/** The second half. `renewed`: whether certificates that cert-manager does not make are new. */
+/**
+ * The second half: brings the members to the spec. `renewed` says whether any certificate that does not come from
+ * cert-manager has changed.
+ */
 export async function afterCertificates(update: Update, finalCas: Trust | undefined, renewed = false): Promise<void> {
   await update.check(refuseScaledDown, REQUEST_RULES);
   const hasNewCertificates = (await issueCertificates(update, finalCas)) || renewed;
@@ -82,7 +89,7 @@ export async function afterCertificates(update: Update, finalCas: Trust | undefi
   const keptCas = await keptTrust(update, finalCas);
   const { observation, bundle } = await update.look();
   const dropsOldCa = keptCas !== undefined && casNotIn(bundle, keptCas).length > 0;
-  // Another source of certificates has other Secrets, which members must mount while they still trust both CAs.
+  // A new certificate source uses different Secrets, and members must mount them while they still trust both CAs.
   const needsNewSecrets = dropsOldCa && !mountsSpecSecrets(observation);
   if (needsNewSecrets) await rollToNewSecrets(update);
   if (update.request.spec.tls)
@@ -93,11 +100,12 @@ export async function afterCertificates(update: Update, finalCas: Trust | undefi
     );
   await dropOldCa(update, keptCas);
   await rollToConfig(update, dropsOldCa);
-  // New members start on the template that the others have by now. One may reuse an old, smaller claim, so `grow` follows.
+  // Resize after the restarts, so that new members start on the same template as the rest. A new member may reuse an
+  // old, smaller PVC, so `grow` runs after `resize`.
   await runDueOperations(update, [disarm, resize, move, grow, removeOld, addPeerServices]);
 }
 
-/** Hosts are added and removed before both halves, because the new certificates lack the names of those that leave. */
+/** Adds and removes hosts. This precedes both halves, because the new certificates omit the names of departing hosts. */
 export function reconcileHosts(update: Update): Promise<void> {
   return runDueOperations(update, [restore, leave, reviveLearner, replace, join]);
 }
@@ -111,7 +119,7 @@ async function prepareData(update: Update, finalCas: Trust | undefined): Promise
   await update.do(shareFieldOwnership);
   await update.do(restoreOldServerCert);
   await runDueOperations(update, [restore]);
-  // A new cluster whose restore was cancelled begins again.
+  // Check again: if the restore into a new cluster was cancelled, that cluster starts over.
   return (await hasWorkload(update, finalCas)) ? "go on" : "stop";
 }
 
@@ -119,13 +127,13 @@ async function prepareData(update: Update, finalCas: Trust | undefined): Promise
 async function bringMembersUp(update: Update): Promise<void> {
   await runDueOperations(update, [joinOldCluster]);
   await restoreBundle(update);
-  // A new template cannot fix a full disk, so volumes grow first. Refused certificates are left to `prepareRestarts`.
+  // A new template cannot fix a full disk, so grow volumes first. `prepareRestarts` handles rejected certificates.
   if ((await update.look()).observation.pods.some(isFailing)) await runDueOperations(update, [grow]);
   if ((await revive.due(update)) && (await isTrustIntact(update))) await runDueOperations(update, [grow, revive]);
   await runDueOperations(update, [scaleBack, reviveLearner, replace, dropPeerServices]);
 }
 
-/** Adds the CAs of the new certificates to the trust bundle, and restarts the members, which read it only when they start. */
+/** Adds the CAs of the new certificates to the trust bundle, then restarts the members, which read it only at startup. */
 async function trustNewCa(update: Update): Promise<Trust | undefined> {
   await update.do(deleteTestCertificates);
   await restoreBundle(update);
@@ -137,12 +145,12 @@ async function trustNewCa(update: Update): Promise<Trust | undefined> {
     update.do(warnOfOldCa, finalCas),
   ]);
   const before = await update.look();
-  // The trust bundle of a repair has no expired CAs.
+  // Prefer the repair's trust bundle, which leaves out expired CAs.
   const known = brokenTrust?.repair ? { pem: brokenTrust.repair.bundle } : withMissingCas(before.bundle, brokenTrust);
-  // The old CAs stay while members use TLS. A cluster without TLS needs none of a bundle that was left behind.
+  // Keep the old CAs if members use TLS. Otherwise any existing bundle is a leftover, and its CAs are not needed.
   const bundle = hasTlsMembers(before.observation) ? mergeTrust(known, finalCas) : finalCas;
   if (bundle) await update.do(setBundle, bundle);
-  // Unusable certificates must be reissued first: a member that restarts now could not connect to any other.
+  // Unusable certificates must be reissued first: a member that restarted now could not connect to its peers.
   if (brokenTrust?.blocked !== undefined) return finalCas;
   if (brokenTrust?.repair) {
     await update.do(restoreOldServerCert);
@@ -154,13 +162,13 @@ async function trustNewCa(update: Update): Promise<Trust | undefined> {
   return finalCas;
 }
 
-/** Has cert-manager issue what is due, and waits for it. Returns whether any certificate is new. */
+/** Has cert-manager issue the certificates that are due, and waits for them. Returns whether any certificate is new. */
 async function issueCertificates(update: Update, finalCas: Trust | undefined): Promise<boolean | undefined> {
   await update.do(deleteTestCertificates);
   return withCaFiles(update, () => update.do(reissueCertificates, finalCas));
 }
 
-/** Removes what would fail the health check: expired or untrusted certificates, a full disk, and the alarm NOSPACE. */
+/** Fixes whatever would fail the health check: expired or untrusted certificates, a full disk, and the NOSPACE alarm. */
 async function prepareRestarts(update: Update, finalCas: Trust | undefined): Promise<void> {
   await update.do(renewExpired, "after certificates");
   const lastCas = await renewForRemoval(update);
@@ -168,7 +176,10 @@ async function prepareRestarts(update: Update, finalCas: Trust | undefined): Pro
   await runDueOperations(update, [grow, revive, defragment]);
 }
 
-/** Members serve their new certificates, and applications restart. If the CA changes, the applications come first. */
+/**
+ * Waits for members to serve their new certificates, and restarts applications. In a CA rotation the applications
+ * restart first, so that they trust the new CA before the server certificate changes.
+ */
 async function switchCertificates(update: Update, finalCas: Trust | undefined, areNew: boolean): Promise<void> {
   const isPaused = await keepsOldServerCert(update);
   const switchesServer = !isPaused && servesOldServerCert((await update.look()).observation);
@@ -184,7 +195,7 @@ async function switchCertificates(update: Update, finalCas: Trust | undefined, a
   await update.do(syncCaFiles);
 }
 
-/** Removes the old CA from the trust bundle. Members stop trusting it with the rolling restart that follows. */
+/** Removes the old CA from the trust bundle. Members stop trusting it in the next rolling restart. */
 async function dropOldCa(update: Update, keptCas: Trust | undefined): Promise<void> {
   if (update.request.spec.tls && keptCas) await update.do(setBundle, keptCas);
 }
@@ -223,5 +234,5 @@ export const OPERATIONS: Operation[] = [
   addPeerServices,
 ];
 
-/** The one-time requests, in the order in which they are judged. */
+/** The one-time requests, in the order in which they are reviewed. */
 export const REQUEST_RULES: RequestRule[] = [RESTORE, RECOVER, REPLACE, DEFRAGMENT];

@@ -8,7 +8,7 @@ import { assumedSpec, assumedState, certManagerObjects, finalWorkload } from "./
 import { afterCertificates, beforeCertificates, OPERATIONS } from "./order";
 import { Planner } from "./planner";
 
-/** An update that is planned without access to the cluster. Its members are assumed to be healthy, and to run `from`. */
+/** An update to plan without access to the cluster. The members are assumed to be healthy and to run `from`. */
 export interface OutlineRequest {
   from: EtcdSpec;
   to: EtcdSpec;
@@ -20,8 +20,8 @@ export interface OutlineRequest {
 const NOBODY = "";
 
 /**
- * The stages of an update, in the order of `order.ts` and with the steps and notes of its preview. Throws `ConfigError`
- * for changes that a preview refuses.
+ * The stages of an update, in the order defined by `order.ts`, with the same steps and notes as a preview. Throws
+ * `ConfigError` for changes that a preview refuses.
  */
 export async function outlineUpdate(asked: OutlineRequest): Promise<{ stages: OutlineStage[]; notes: string[] }> {
   classify(asked.from, asked.to);
@@ -46,7 +46,7 @@ export async function outlineUpdate(asked: OutlineRequest): Promise<{ stages: Ou
   };
 }
 
-/** A rehearsal without access to the cluster, in which each action writes its objects and manual steps for GitOps. */
+/** A planner without access to the cluster. Each action writes out its objects and manual steps for GitOps. */
 class Outline extends Planner {
   constructor(
     private readonly assumed: State,
@@ -70,7 +70,7 @@ class Outline extends Planner {
   }
 }
 
-/** Other labels or annotations need a stage even if the CAs stay. */
+/** Changed labels or annotations need a stage even if the CAs stay the same. */
 function applyBundleMetadata(script: Script): void {
   const { trustBundle } = script.objects;
   if (!trustBundle || !script.to.tls) return;
@@ -80,7 +80,7 @@ function applyBundleMetadata(script: Script): void {
   script.apply({ trustBundle: { ...trustBundle, metadata } });
 }
 
-/** What Pulumi does between the two halves of an update. Old Certificates go when no member uses them any more. */
+/** Does what Pulumi does between the two halves of an update. Old Certificates stay until no member uses them. */
 function applyCertificates(script: Script): void {
   tellOfSecrets(script);
   const wanted = certManagerObjects(script.to);
@@ -94,7 +94,7 @@ function applyCertificates(script: Script): void {
   if (!script.from.tls) script.tell({ kind: "await-certificates" });
 }
 
-/** Pulumi writes these Secrets if cert-manager does not. */
+/** Adds a step for the Secrets that Pulumi would write when the certificates do not come from cert-manager. */
 function tellOfSecrets(script: Script): void {
   const { tls } = script.to;
   if (!tls || certificateSource(tls) === "issuer") return;
@@ -105,7 +105,7 @@ function tellOfSecrets(script: Script): void {
   script.tell({ kind: "write-secrets", secrets: names });
 }
 
-/** Objects that are applied together, and what is done before and after that. */
+/** Objects that are applied together, and the steps to perform before and after applying them. */
 export interface OutlineStage {
   name: string;
   before: PlanStep[];
@@ -113,7 +113,7 @@ export interface OutlineStage {
   after: PlanStep[];
 }
 
-/** Sorts objects and work for people into stages. */
+/** Groups objects and manual steps into stages. */
 class Stages implements Script {
   readonly all: OutlineStage[] = [];
   /** Number of stages whose objects were applied. */
@@ -125,7 +125,7 @@ class Stages implements Script {
     public objects: ChangingObjects,
   ) {}
 
-  /** The present stage is renamed if nothing was done since its objects changed. */
+  /** Starts a stage, or renames the current one if no step has followed the change to its objects. */
   begin(name: string): void {
     const last = this.all.at(-1);
     if (last && last.after.length === 0) last.name = name;

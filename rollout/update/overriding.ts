@@ -1,4 +1,4 @@
-/** A port with some methods in the place of its own. */
+/** Wraps a port, overriding some of its methods. */
 export function overriding<Port extends object>(port: Port, methods: Partial<Port>): Port {
   return new Proxy(port, {
     get(original, name) {

@@ -21,14 +21,14 @@ interface Entry extends PlannedPart {
   action?: AnyAction | undefined;
 }
 
-/** The preview: plans each action on the state that the plan so far leaves, and changes nothing. */
+/** Previews an update: plans each action against the state that the earlier actions would leave, and changes nothing. */
 export class Planner implements Planning {
   readonly parts: Entry[] = [];
   review = NO_REQUESTS;
   private readonly reviewed: RequestKind[] = [];
   private readonly checked = new Set<Check<never>>();
   private first: Promise<State> | undefined;
-  /** What the plan so far changes. */
+  /** The changes that the plan so far makes to the live state. */
   private state: Partial<State> = {};
   /** The number of leading parts that are hidden, because the preview of another resource shows them. */
   private leftOut = 0;
@@ -52,7 +52,7 @@ export class Planner implements Planning {
     return find((await this.look()).observation);
   }
 
-  /** Reviews each kind of request only once, in the half of the update that comes to it first. */
+  /** Reviews each kind of request only once, in whichever half of the update reaches it first. */
   async reviewRequests(kinds: readonly RequestKind[]): Promise<Review> {
     if (this.review.ends) return this.review;
     const open = kinds.filter((kind) => !this.reviewed.includes(kind));
@@ -96,7 +96,7 @@ export class Planner implements Planning {
     return this.parts.filter((part) => part.action === action);
   }
 
-  /** Hides the steps and notes so far. Their effect on the state stays. */
+  /** Hides the steps and notes so far, but keeps their effect on the state. */
   leaveOut(): void {
     this.leftOut = this.parts.length;
   }

@@ -16,7 +16,7 @@ import type { LivePod } from "../ports";
 import { findRestartProblems, type Stop } from "../scheduling";
 import { checkDeletedClaims } from "./deleted-claims";
 
-/** Asks whether Kubernetes would run the pods of the plan so far, and those of the schedule. */
+/** Checks whether Kubernetes would run the pods that the plan so far creates, and the pods for scheduled snapshots. */
 export const checkPods: Check = kubeCheck(async (planning) => {
   const { cluster, previous } = planning;
   const { observation } = await planning.live();
@@ -49,7 +49,7 @@ export const checkPods: Check = kubeCheck(async (planning) => {
     ...(await denied),
     ...(await deleted),
   ];
-  // Both dry runs may meet the same refusal.
+  // Both dry runs may be rejected for the same reason.
   const warnings = [...new Set(found)];
   if (members === "none") return { notes, warnings };
   // Members on new volumes go wherever the scheduler puts them.
@@ -59,7 +59,7 @@ export const checkPods: Check = kubeCheck(async (planning) => {
   return { notes, warnings: [...warnings, ...(await placementWarnings(cluster, staying))] };
 });
 
-/** Throws `Refusal` if a member that the steps stop could not start again. `cluster`: with the spec of the update. */
+/** Throws `Refusal` if the steps stop a member that could not start again. `cluster` has the update's new spec. */
 async function restartWarnings(
   { workload, pods, release }: Observation,
   cluster: KubeCluster,
@@ -69,7 +69,7 @@ async function restartWarnings(
   if (!workload || stops.length === 0) return [];
   const next = await admittedMemberPod(cluster, workload, release);
   const { problems, warnings } = await findRestartProblems(cluster, stops, next, true);
-  // A member that is down comes first, and nothing may keep the update from bringing it back.
+  // A member that is down restarts first, and nothing may block the update from bringing it back.
   const down = steps.find(
     ({ kind, member }) =>
       kind === "restart" && !pods.some(({ name, ready, running }) => name === member && (ready || running)),
@@ -83,7 +83,7 @@ async function restartWarnings(
   ];
 }
 
-/** How the steps stop a member that is to start again; empty if they do not. */
+/** How the steps stop this member. Empty if they do not stop it, or if it is not meant to start again. */
 function stopOf(pod: LivePod, steps: PlanStep[], replicas: number): Stop[] {
   const effects = steps.filter(({ member, members }) => (members ?? [member]).includes(pod.name)).map(effectOf);
   if (steps.some((step) => effectOf(step) === "replace-data"))

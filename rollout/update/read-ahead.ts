@@ -20,8 +20,8 @@ import { hasProbes, sourceOf } from "../sources";
 import { readTrustAhead } from "../tls";
 
 /**
- * Asks side by side what the checks of a preview ask one after the other. Only for ports that remember their answers. It
- * decides nothing: a failure here is found again by the check that needs the answer.
+ * Prefetches in parallel what a preview's checks read one after another. Use it only with ports that cache their
+ * responses. Failures are ignored here: the check that needs the response runs into them again.
  */
 export async function readAhead(cluster: KubeCluster): Promise<void> {
   const { ports, spec } = cluster;

@@ -25,8 +25,8 @@ const UNSEEN: Lockout = {
 };
 
 /**
- * For an account that may only read. Nothing is sent that would be refused: no member answers, no dry run is allowed, and no
- * right counts as missing. Secrets that the account may not read count as absent.
+ * Ports for a read-only account, which send no request that would be denied. Calls to members and dry runs fail
+ * locally, and no permission is reported as missing. Secrets that the account cannot read appear not to exist.
  */
 export function readOnlyPorts<P extends KubePorts>(ports: P): P {
   const { kube } = ports;
@@ -53,8 +53,8 @@ export function readOnlyPorts<P extends KubePorts>(ports: P): P {
 }
 
 /**
- * Previews both halves of an update with `readOnlyPorts`. It starts from the live workload, pods and trust bundle, and assumes
- * that the members are healthy. `request.settled` is present if the CAs stay. Throws `Refusal`.
+ * Previews both halves of an update with `readOnlyPorts`. It starts from the live workload, pods and trust bundle, and
+ * assumes that the members are healthy. `request.settled` is set if the CAs do not change. Throws `Refusal`.
  */
 export async function previewReadOnly(
   ports: KubePorts,
@@ -91,7 +91,7 @@ async function planAll(reading: ReadOnlyPlanner): Promise<Lockout[]> {
   return found?.lockouts ?? [];
 }
 
-/** Warns of keys that can delete data. This preview cannot plan their steps, so they would look harmless. */
+/** Warns about config keys that can delete data. This preview cannot plan their steps, so they would look harmless. */
 function unplannedWarnings(previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
   const keysOf = ({ backup, rollout, storage, migrate }: EtcdSpec): Record<string, unknown> => ({
     "backup.restore": backup?.restore,
@@ -109,9 +109,9 @@ function unplannedWarnings(previous: EtcdSpec | undefined, spec: EtcdSpec): stri
     );
 }
 
-/** A rehearsal that plans as for GitOps, but from the objects that Kubernetes has. */
+/** Plans as for GitOps, but starts from the live Kubernetes objects. */
 class ReadOnlyPlanner extends Planner {
-  /** The members were not asked, so the lack of an answer is no failure. */
+  /** The members were never queried, so their silence is not a failure. */
   override async live(): Promise<State> {
     const state = await super.live();
     const { silence: _, ...observation } = state.observation;

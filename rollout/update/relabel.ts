@@ -18,8 +18,8 @@ import type { MetadataPatch } from "../ports";
 import { specificMetadata } from "./labelling-port";
 
 /**
- * Brings `commonMetadata` up to date on the lasting objects that no Pulumi resource writes. It comes first in an update, because
- * a policy may refuse every other change of an object that lacks a label.
+ * Updates `commonMetadata` on the long-lived objects that no Pulumi resource manages. This runs first in an update,
+ * because a policy may reject any other change to an object that lacks a label.
  */
 export async function relabelKeptObjects({ cluster, previous }: Running): Promise<void> {
   const { spec } = cluster;
@@ -32,7 +32,7 @@ export async function relabelKeptObjects({ cluster, previous }: Running): Promis
     await Promise.all((await keptObjects(cluster, previous)).map(relabel));
     const lease = await cluster.platform.lock.read(spec);
     const patch = lease && patchFor(lease, spec, previous);
-    // The deployer may update a Lease, but need not be allowed to patch one.
+    // The deployer has permission to update a Lease, but not necessarily to patch one.
     if (patch) await cluster.platform.lock.replace(patched(lease, patch));
   });
 }
@@ -58,7 +58,7 @@ async function keptObjects(cluster: KubeCluster, previous: EtcdSpec | undefined)
   ]);
   return [
     ...configMaps,
-    // cert-manager maintains the others, from `secretTemplate`.
+    // cert-manager keeps the other Secrets up to date through `secretTemplate`.
     ...secrets.filter(({ metadata }) => metadata.annotations?.[MADE_FOR] !== undefined),
     ...claims.filter((claim) => !isForeign(claim, spec)),
   ];

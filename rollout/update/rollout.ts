@@ -18,13 +18,13 @@ import { comingUserSteps, planTokens, restartForTokens, type TokenWork } from ".
 import { wholeUpdate } from "./whole";
 
 export interface RolloutRequest extends UpdateRequest {
-  /** Whether certificates that cert-manager does not make differ from those of the last update. */
+  /** Whether any certificate that does not come from cert-manager has changed since the last update. */
   renewed?: boolean;
-  /** What TrustBundle has done in this update. The outcome includes it. */
+  /** What the TrustBundle resource did in this update. It is included in the outcome. */
   firstRecord?: UpdateRecord | undefined;
   /** From the preview right before the update. */
   tokens?: TokenWork | undefined;
-  /** Likewise: whether the cluster has never formed, and is created again. */
+  /** Also from that preview: whether the cluster never formed and will be recreated. */
   startsOver?: boolean | undefined;
 }
 
@@ -36,9 +36,9 @@ export interface Preview extends Findings {
   holdsServer?: true;
   /** The revision of the trust bundle afterwards; absent if the preview cannot know it. */
   trustRevision?: string;
-  /** Absent if no workload is concerned. */
+  /** Absent if no workload is affected. */
   tokens?: TokenWork;
-  /** Present if the cluster is created again. `replaced`: the uid of the workload, if Pulumi must replace that. */
+  /** Set if the cluster will be recreated. `replaced` is the uid of the workload, if Pulumi must replace it. */
   startsOver?: { replaced: string | undefined };
 }
 
@@ -51,13 +51,13 @@ export interface Outcome extends UpdateRecord {
 /** Previews an update of the running cluster, without changing anything. Throws `Refusal` with all problems. */
 export async function previewRollout(ports: KubePorts, request: RolloutRequest, previous?: EtcdSpec): Promise<Preview> {
   const [begun, skew] = [early(planAhead(ports, request, previous)), clockSkew(ports)];
-  // It tells best why Kubernetes cannot be reached.
+  // Await this first, because it gives the clearest error if Kubernetes is unreachable.
   await skew;
   const { planner, attempt } = await begun;
   let lockouts: Promise<Pick<Findings, "lockouts">> | undefined;
   const planFirstHalf = async (): Promise<Trust | undefined> => {
     const settled = request.spec.tls && (await beforeCertificates(planner));
-    // The preview of TrustBundle shows these steps. Here only the resulting state counts.
+    // TrustBundle's preview shows these steps. Only the resulting state matters here.
     planner.leaveOut();
     return settled;
   };
@@ -79,7 +79,7 @@ export async function previewRollout(ports: KubePorts, request: RolloutRequest, 
   return { ...withLockouts(preview, await lockouts), ...end };
 }
 
-/** What a rehearsal has found when `play` has ended. */
+/** Runs `play`, and builds the preview from what the planner has collected. */
 export async function previewOf<T extends Pick<Preview, "operation">>(
   planner: Planner,
   play: () => Promise<T>,

@@ -13,13 +13,13 @@ import {
   stepsAfter,
 } from "../users";
 
-/** What an update does for the workloads of `tls.clients[].restart` that sign in with a password. */
+/** What an update does for the workloads in `tls.clients[].restart` that sign in with a password. */
 export interface TokenWork {
-  /** Those whose tokens its steps invalidate. */
+  /** Workloads whose tokens the update's steps invalidate. */
   hit: string[];
-  /** Those that restart after its last step. Any that a change of the users would hit again waits for that. */
+  /** Workloads that restart after the last step. Any whose token a user change would invalidate again wait for it. */
   restart: string[];
-  /** Those whose restart for new certificates comes late enough. */
+  /** Workloads that already restart late enough, to load new certificates. */
   served: string[];
 }
 
@@ -28,7 +28,7 @@ interface TokenPlan {
   work: TokenWork;
 }
 
-/** Judges the plan so far. `later`: the steps of the resource of the users. */
+/** Finds the tokens that the plan so far invalidates. `later` has the steps of the Authentication resource. */
 export async function planTokens(planning: Planning, later: PlanStep[] = []): Promise<TokenPlan> {
   const { cluster, previous } = planning;
   const steps = stepsOf(planning);
@@ -46,7 +46,7 @@ export async function planTokens(planning: Planning, later: PlanStep[] = []): Pr
   return { lockout, work: { hit, restart: stale.filter((ref) => !isServed(ref)), served: stale.filter(isServed) } };
 }
 
-/** What the resource of the users will do after the plan so far. It reports its own problems. */
+/** The steps that the Authentication resource will take after the plan so far. That resource reports its own problems. */
 export async function comingUserSteps(planning: Planning): Promise<PlanStep[]> {
   const { spec } = planning.cluster;
   const { observation } = await planning.live();
@@ -65,7 +65,7 @@ export async function comingUserSteps(planning: Planning): Promise<PlanStep[]> {
   }
 }
 
-/** The last action of an update. Its input is from `planTokens`, which needs the plan of all others. */
+/** The last action of an update. Its input comes from `planTokens`, which needs the plans of all other actions. */
 export const restartForTokens: KubeAction<TokenWork> = {
   needsKubernetes: true,
   keepsState: true,

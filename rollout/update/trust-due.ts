@@ -1,7 +1,7 @@
 import { type EtcdSpec, issuedFor, same } from "../../config";
 import type { Findings } from "./findings";
 
-/** What a preview of the first half has found, and what the last one that ran has stored. */
+/** What a preview of the first half found, or what the last run of the first half stored. */
 export interface TrustFacts {
   spec: EtcdSpec;
   /** The cluster's own CA, PEM. */
@@ -12,7 +12,7 @@ export interface TrustFacts {
   present?: boolean | undefined;
   /** Whether some members do not trust all CAs of the bundle yet. */
   unfinished?: boolean | undefined;
-  /** Whether the final trust bundle was found while an issuer could not be asked. */
+  /** Whether the final trust bundle was determined while an issuer was unavailable. */
   isProvisional?: boolean | undefined;
 }
 
@@ -20,9 +20,9 @@ export interface TrustFacts {
  * The first half of an update is due if
  *
  * - the ConfigMap is missing, or some members do not trust the whole bundle yet,
- * - the wanted CA is new, or the CA behind an unchanged issuer,
- * - an issuer is back that the last update could not ask,
- * - certificates will be issued: the issuer may sign with another CA now, and may refuse the request.
+ * - the configured CA has changed, or an unchanged issuer has a new CA,
+ * - an issuer that was unavailable during the last update is back, or
+ * - certificates will be issued: the issuer may sign with a different CA by now, or reject the request.
  */
 export function isTrustDue(olds: Partial<TrustFacts>, news: TrustFacts): boolean {
   if (!news.present || news.unfinished || !olds.spec || olds.ca !== news.ca) return true;
@@ -31,8 +31,8 @@ export function isTrustDue(olds: Partial<TrustFacts>, news: TrustFacts): boolean
   return isNewCa || !same(issuedFor(olds.spec), issuedFor(news.spec));
 }
 
-/** What a first half that is not due adds to the plan. */
+/** What the first half contributes to the plan when it is not due. */
 export function idleFindings({ warnings, lockouts }: Findings): Findings {
-  // An update copies renewed Secrets before it checks the second half, which then finds no difference any more.
+  // Keep certificate lockouts: renewed Secrets are copied before the second half is checked, so it sees no change.
   return { steps: [], notes: [], warnings, lockouts: lockouts?.filter(({ kind }) => kind.startsWith("certificate/")) };
 }

@@ -26,7 +26,7 @@ export interface MembershipFacts {
 /**
  * Waits until the cluster matches the spec, seen from outside: every member answers with the intended scheme, is
  * registered under the intended URLs, and accepts no other connections. Throws `DeadlineError` with the differences.
- * `knocks`: see `inspectMembership`.
+ * See `inspectMembership` for `knocks`.
  */
 export function verifyMembership(cluster: Cluster, knocks = true): Promise<MembershipFacts> {
   return awaitVerified(cluster, knocks).catch(async (error) => {
@@ -34,7 +34,7 @@ export function verifyMembership(cluster: Cluster, knocks = true): Promise<Membe
   });
 }
 
-/** As `verifyMembership`, for a cluster that no update has verified yet. */
+/** Like `verifyMembership`, for a cluster that no update has verified yet. */
 export async function verifyFirstStart(cluster: KubeCluster): Promise<MembershipFacts> {
   await startMembers(cluster);
   return awaitVerified(cluster, true).catch(async (error) => {
@@ -58,14 +58,14 @@ export interface Inspection {
   /** All differences between the cluster and its spec. */
   reasons: string[];
   facts?: MembershipFacts;
-  /** The reason that says that the workload was changed after the rollout. Waiting does not fix that. */
+  /** Set if the workload was changed after the rollout, which waiting cannot fix. Repeats that entry of `reasons`. */
   changed?: string;
   isCorrupt?: true;
 }
 
 /**
- * Whether something other than a rollout changed the template: it still has the hash of the pod's template, but another
- * revision.
+ * Whether something other than a rollout changed the template: its hash still matches the pod's, although the revisions
+ * differ.
  */
 function isChangedAfterRollout({ annotations }: LivePod, { templateAnnotations }: LiveWorkload): boolean {
   return annotations[TEMPLATE_HASH] === templateAnnotations[TEMPLATE_HASH];
@@ -78,8 +78,8 @@ function outdated(pod: LivePod, workload: LiveWorkload): string {
 }
 
 /**
- * `knocks`: whether to try the connections that members must refuse. That follows from their flags, so it cannot change while
- * they run the template with which they were verified.
+ * `knocks` says whether to try the connections that members must refuse. The result depends on their flags, so it
+ * cannot change while they run the template with which they were verified.
  */
 export async function inspectMembership(cluster: Cluster, knocks = true): Promise<Inspection> {
   const { spec } = cluster;

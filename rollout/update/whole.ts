@@ -26,24 +26,24 @@ import { checkPods } from "./pods";
 import { relabelKeptObjects } from "./relabel";
 import { restartForTokens, type TokenWork } from "./tokens";
 
-/** What comes before the second half of an update. Returns what the trust bundle will hold in the end, if that is known. */
+/** Runs before the second half of an update. Returns the final trust bundle, if known. */
 export type FirstHalf = () => Promise<Trust | undefined>;
 
 interface Halves {
   firstHalf: FirstHalf;
-  /** Whether certificates that cert-manager does not make are new. */
+  /** Whether any certificate that does not come from cert-manager has changed. */
   renewed?: boolean | undefined;
-  /** Only in an update: what its check has planned. */
+  /** The token work that `check` planned. Not set in a preview. */
   tokens?: TokenWork | undefined;
 }
 
-/** An update from its first check to its last. The result: what it is called. */
+/** An update from its first check to its last. The result is the kind of operation. */
 export const wholeUpdate: Action<Halves, OperationKind> = {
   readOnly: "plan",
 
   async plan(planning, { firstHalf, renewed }) {
     const { cluster, previous } = planning;
-    // Problems of the config alone come first.
+    // Report problems in the config itself first.
     const { kind } = classify(previous, cluster.spec);
     if ((await planning.do(admit, firstHalf)) === "new") return { ...(await checkPods(planning)), result: kind };
     for (const check of CHECKS_BEFORE) await planning.check(check);
@@ -69,7 +69,7 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
     await afterCertificates(running, await firstHalf(), renewed);
     if (start !== "new") {
       await assertNoStepsLeft(cluster, request);
-      // Every member runs with the newest revision of the trust bundle now, so the earlier ones can go.
+      // Every member runs with the newest revision of the trust bundle by now, so the older ones can be removed.
       if (spec.tls) await pruneBundle(cluster);
       running.forget();
       await running.do(dropSecrets);
@@ -83,7 +83,9 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
   },
 };
 
-/** Checks that the stack may update this workload. The result: whether there is one. If not, a preview has no more to plan. */
+/**
+ * Checks that the stack may update this workload, and returns whether it exists. If not, a preview has no more to plan.
+ */
 const admit: KubeAction<FirstHalf, "running" | "new" | undefined> = {
   needsKubernetes: true,
   keepsState: true,
@@ -92,12 +94,12 @@ const admit: KubeAction<FirstHalf, "running" | "new" | undefined> = {
   async plan(planning) {
     const { cluster, request, previous } = planning;
     const warnings = early(issuerWarnings(cluster));
-    // Without the kinds and rights that are missing, nothing below can be asked.
+    // The reads below would fail if a resource kind or a permission is missing.
     const problems = await checkPrerequisites(cluster, previous);
     refuse(problems.filter((problem) => !(request.awaits && isNeededLater(problem, request.spec))));
     const { observation } = await planning.live();
     const { workload } = observation;
-    // With TLS, the preview of the first half has done so.
+    // With TLS, the preview of the first half has already warned.
     if (!request.spec.tls) await warnWithoutQuorum(observation, previous);
     if (!workload) return { ...(await planNewCluster(planning)), result: "new" };
     refuse(checkOwnership(request.spec, request, workload, previous));
@@ -118,21 +120,21 @@ const admit: KubeAction<FirstHalf, "running" | "new" | undefined> = {
   },
 };
 
-/** These go before all others, the gravest first. */
+/** These kinds take precedence over all others, most serious first. */
 const KINDS: OperationKind[] = ["restore", "scale", "replace", "template"];
 
-/** For an unchanged config: an interrupted update has left something, or somebody has changed the cluster. */
+/** Names the operation for an unchanged config, where the work comes from an interrupted update or an outside change. */
 function kindOf(parts: readonly Part[]): OperationKind {
   const kinds: OperationKind[] = parts.flatMap(({ kind = "none" }) => (kind === "none" ? [] : [kind]));
   return KINDS.find((kind) => kinds.includes(kind)) ?? kinds[0] ?? "template";
 }
 
 /**
- * Whether the update would remove TLS that neither config nor state know, because they are older than the cluster (a
- * backup, an old commit).
+ * Whether the update would remove TLS that neither the config nor Pulumi's state knows about, because both are older
+ * than the cluster (from a backup or an old commit).
  */
 function losesUnknownTls(observation: Observation, spec: EtcdSpec, previous: EtcdSpec | undefined): boolean {
-  // If a change that adds TLS was interrupted and is reverted, only some members have it.
+  // If adding TLS was interrupted and is being reverted, only some members have TLS.
   const all = observation.pods.every(({ annotations }) => stageOf(annotations)?.peer === "tls");
   return !spec.tls && !previous?.tls && hasTlsMembers(observation) && all;
 }
@@ -142,9 +144,8 @@ function unknownTls({ namespace, name }: EtcdSpec): string {
 }
 
 /**
- * Throws if steps are left: somebody may have changed the workload or the members during the last rolling restart.
- * A member whose
- * pod somebody else has just removed is awaited: it comes back from the new template.
+ * Throws if any steps are left: somebody may have changed the workload or the members during the last rolling restart.
+ * If somebody has just deleted a member's pod, this waits for it, since it comes back with the new template.
  */
 async function assertNoStepsLeft(cluster: Cluster, request: UpdateRequest): Promise<void> {
   const left = await cluster.wait("ETCD_MEMBER_NOT_READY", "every member to be back after the last step", async () => {

@@ -28,33 +28,33 @@ import { noteStaleTokens, readStaleTokens, renewTokens } from "./stale-tokens";
 import { type Account, accountStep, accountSteps, merged, type Wanted } from "./steps";
 import { findTokenLoss, type TokenLoss } from "./token-loss";
 
-/** No account: the state of a cluster that does not exist yet. */
+/** No accounts: the state of a cluster that does not exist yet. */
 const NONE: Accounts = { on: false, users: {}, roles: {} };
 
-/** The versions of the Secrets from which passwords were set last, by user. Only another version can have a new password. */
+/** By user, the version of the Secret from which the password was last set. A new password implies a new version. */
 export type SecretVersions = Record<string, string>;
 
-/** What the last update left. */
+/** The state that the last update left behind. */
 export interface LastAccounts {
   spec?: EtcdSpec | undefined;
   secrets?: SecretVersions | undefined;
-  /** The users to delete, if they are known already. Default: those of `spec` that the list has no more. */
+  /** The users to delete, if already known. Defaults to the users in `spec` that have been removed from the list. */
   dropped?: string[] | undefined;
 }
 
 export interface AccountPlan {
   /** The steps that are left. */
   steps: AccountChange[];
-  /** The present versions of the Secrets. */
+  /** The current versions of the Secrets. */
   secrets: SecretVersions;
-  /** Users that have a Secret, but for which etcd takes no password. */
+  /** Users that have a Secret, but for which etcd accepts no password. */
   passwordless: string[];
   tokenLoss: (steps: PlanStep[]) => Promise<TokenLoss>;
-  /** Carries out one step. */
+  /** Runs one step. */
   change: (step: AccountChange) => Promise<void>;
 }
 
-/** For a forecast: a user whose Secret the program is yet to create counts as one without a password. */
+/** For a prediction: a user whose Secret the program has yet to create is treated as having no password. */
 type Extent = "as far as known";
 
 /** Compares what etcd has with what the config asks for. Throws `Refusal` if a Secret cannot be used. */
@@ -73,7 +73,7 @@ export async function planAccounts(
     : NONE;
   wanted.root.isNew = live.on && (await hasFormerPassword(cluster, pods));
   const passwordless: string[] = [];
-  // One after the other: each costs the member a round of bcrypt.
+  // One at a time, because each check costs the member a bcrypt computation.
   for (const account of live.on ? wanted.accounts : []) {
     const { name, password, isNew } = account;
     if (!isNew || password === undefined || !live.users[name]) continue;
@@ -81,7 +81,7 @@ export async function planAccounts(
     account.isNew = found === "other";
     if (found === "impossible") passwordless.push(name);
   }
-  // So the next preview asks again, and repeats its warning.
+  // Forget their versions, so that the next preview checks again and repeats its warning.
   for (const name of passwordless) delete secrets[name];
   const tokenLoss = (steps: PlanStep[]): Promise<TokenLoss> =>
     findTokenLoss(observation, { spec, previous: last.spec }, steps);
@@ -90,7 +90,7 @@ export async function planAccounts(
   return { steps: accountSteps(live, wanted), secrets, passwordless, tokenLoss, change };
 }
 
-/** Carries out one step after the other, and reports each. An interrupted update is continued from what etcd has. */
+/** Runs the steps in order, and reports each. An interrupted update resumes from etcd's current state. */
 export async function settleAccounts(ports: KubePorts, spec: EtcdSpec, last: LastAccounts): Promise<SecretVersions> {
   const { steps, secrets, tokenLoss, change } = await planAccounts(ports, spec, last);
   const cluster = new Cluster(ports, spec);
@@ -106,7 +106,7 @@ export async function settleAccounts(ports: KubePorts, spec: EtcdSpec, last: Las
   return secrets;
 }
 
-/** Otherwise a snapshot would bring them back. */
+/** Records deleted users in the ledger, because restoring a snapshot would otherwise bring them back. */
 async function rememberDeleted(cluster: KubeCluster, steps: AccountChange[]): Promise<void> {
   const [added, deleted] = ["add-user", "delete-user"].map((kind) =>
     steps.flatMap((step) => (step.kind === kind && "user" in step ? [step.user] : [])),
@@ -139,13 +139,13 @@ export async function wantedAccounts(
     accounts.push({ ...account, isNew: version !== last.secrets?.[user.name] });
   }
   const gone = last.dropped ?? droppedUsers(last.spec?.auth, auth);
-  // A full name outlives `tls.qualifiedNamesOnly`, as its certificates do, but not its user.
+  // Like its certificates, a qualified name outlives `tls.qualifiedNamesOnly`, but it is deleted with its user.
   const full = gone.map((name) => qualifiedName(spec, name)).filter((each) => !users.some(({ name }) => name === each));
   const [dropped, qualified] = [[...new Set([...full, ...gone])], qualifiedUsers(spec)];
   return { wanted: { enabled, root: { password: root.password }, accounts, dropped, qualified }, secrets };
 }
 
-/** With the version of its Secret, if it has one. */
+/** Also returns the version of the user's Secret, if there is one. */
 export async function readAccount(
   ports: KubePorts,
   namespace: string,

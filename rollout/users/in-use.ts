@@ -4,8 +4,8 @@ import { type KubeCluster, readBundle } from "../cluster";
 import { userNamesOf } from "./names";
 
 /**
- * Refuses to delete the former user of a declared workload whose pods have not restarted with the new name. `isPreview`: the
- * update is yet to restart those that it can.
+ * Refuses to delete the previous user of a declared workload whose pods have not restarted with the new name. With
+ * `isPreview`, the update has yet to restart the workloads that it can.
  */
 export async function stillUsedProblems(
   cluster: KubeCluster,

@@ -7,8 +7,8 @@ import { userNamesOf } from "./names";
 import { type Account, stepsFor } from "./steps";
 
 /**
- * The users that clients need before the update has ended: those of workloads that it restarts, by their certificate or their
- * password, and the new names of certificates, which any pod may read as soon as they are issued.
+ * The users that clients need before the update ends: the users of workloads that it restarts, whether by certificate
+ * or by password, and the new common names of certificates, which any pod may read as soon as they are issued.
  */
 export async function neededAccounts(cluster: KubeCluster, previous: EtcdSpec | undefined): Promise<Account[]> {
   const { spec } = cluster;
@@ -27,7 +27,7 @@ export async function neededAccounts(cluster: KubeCluster, previous: EtcdSpec | 
   return (await Promise.all(needed.map((user) => unlessMissing(cluster, user)))).flat();
 }
 
-/** The program may create a user's Secret later. The resource of the users reports it if not. */
+/** The program may create a user's Secret later. If it does not, the Authentication resource reports that. */
 export async function unlessMissing({ ports, spec }: KubeCluster, user: UserSpec): Promise<Account[]> {
   try {
     const { version: _, ...account } = await readAccount(ports, spec.namespace, user);
@@ -38,7 +38,7 @@ export async function unlessMissing({ ports, spec }: KubeCluster, user: UserSpec
   }
 }
 
-/** Of the steps for an account, those that take nothing from pods that still run. */
+/** The steps for an account that take no access away from pods that are still running. */
 export function addingSteps(live: Accounts, account: Account): AccountChange[] {
   return stepsFor(live, account).flatMap((step): AccountChange[] => {
     if (step.kind !== "grant") return step.kind === "revoke" ? [] : [step];

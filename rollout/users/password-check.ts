@@ -2,8 +2,9 @@ import { CALL_DEADLINE_MS, type Observation } from "../cluster";
 import type { EtcdUser } from "../ports";
 
 /**
- * Signs in to learn whether etcd has this password: setting even the same one invalidates tokens. Authentication must be on.
- * `impossible`: the user was created without a password, and etcd ignores any that it is given.
+ * Signs in to find out whether etcd has this password, because setting even the same one invalidates tokens.
+ * Authentication must be on. `impossible` means that the user was created without a password, so etcd ignores any that
+ * is set.
  */
 export async function checkPassword(
   { cluster, pods }: Pick<Observation, "cluster" | "pods">,

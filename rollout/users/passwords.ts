@@ -5,8 +5,8 @@ import { unlessMissing } from "./needed";
 import { checkPassword } from "./password-check";
 
 /**
- * The passwords that the new pods of a workload will read, and that etcd does not have yet. They are set right before its restart,
- * because its old pods cannot sign in afterwards.
+ * The passwords that a workload's new pods will read, and that etcd does not have yet. They are set right before the
+ * workload restarts, because its old pods cannot sign in afterwards.
  */
 export async function newPasswords(
   { cluster, pods }: Observation<KubePorts>,

@@ -17,7 +17,7 @@ import type { AccountChange, Accounts, EtcdUser, MemberAddress } from "../ports"
 import { wantedAccounts } from "./accounts";
 import { accountStep, accountSteps, administratorSteps, qualifiedSteps } from "./steps";
 
-/** What the cluster knows and a snapshot does not. */
+/** Facts about the cluster that a snapshot does not contain. */
 export interface PresentAccounts {
   /** Whether authentication is on now. */
   wasOn: boolean;
@@ -26,8 +26,8 @@ export interface PresentAccounts {
 }
 
 /**
- * Gives restored data the users and passwords of the config, before a client can reach it. `root`: the etcd that runs on
- * it. Returns the texts of the changes.
+ * Applies the config's users and passwords to restored data, before any client can reach it. `root` is the address of
+ * the etcd that runs on that data. Returns descriptions of the changes.
  */
 export function restoreAccounts(cluster: Cluster, root: MemberAddress, present: PresentAccounts): Promise<string[]> {
   const { etcd } = cluster.ports;
@@ -42,7 +42,7 @@ export function restoreAccounts(cluster: Cluster, root: MemberAddress, present: 
   });
 }
 
-/** The other users stay as the snapshot has them. One from before authentication was turned on must not open the cluster. */
+/** Other users stay as in the snapshot. A snapshot from before authentication was turned on must not open the cluster. */
 function rootStepsOnHosts(found: Accounts, root: EtcdUser, { wasOn }: PresentAccounts): AccountChange[] {
   if (!found.on && !wasOn) return [];
   return [...administratorSteps(found, root), ...(found.on ? [] : [{ kind: "enable" } as const])];

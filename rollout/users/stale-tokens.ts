@@ -5,15 +5,15 @@ import { changeLedger, readLedger } from "../requests";
 import { readRestartable } from "./token-holders";
 
 /*
- * Workloads whose tokens an update invalidates are written to the ledger before that, and taken out when they have restarted.
- * Neither a member nor a pod would tell the next update of them, if this one is killed in between.
+ * Workloads whose tokens an update invalidates are recorded in the ledger beforehand, and removed once they have
+ * restarted. If the update is killed in between, nothing in a member or a pod would tell the next update about them.
  */
 
 export function signInStep(application: string): PlanStep {
   return { kind: "restart-application", application };
 }
 
-/** Those that an update can restart now. */
+/** The workloads with stale tokens that an update can restart now. */
 export async function readStaleTokens(cluster: KubeCluster): Promise<string[]> {
   if (declaredWorkloads(cluster.spec).length === 0) return [];
   const { staleTokens } = await readLedger(cluster, undefined);
@@ -35,7 +35,7 @@ export async function forgetStaleTokens(cluster: KubeCluster, refs: string[]): P
   });
 }
 
-/** Restarts these workloads of the ledger, one after the other. */
+/** Restarts these workloads from the ledger, one at a time. */
 export async function renewTokens(cluster: KubeCluster, refs: string[], done: (step: PlanStep) => void): Promise<void> {
   for (const ref of refs) {
     const [{ staleTokens }, applications] = await cluster.retry(`${ref} to be read`, () =>

@@ -7,27 +7,27 @@ import type { AccountChange, Accounts, EtcdUser, Permission } from "../ports";
 /** A user that the config maintains, with a role of the same name. */
 export interface Account {
   name: string;
-  /** Absent: the user shows a client certificate with this common name. */
+  /** Absent if the user presents a client certificate with this common name instead. */
   password?: string | undefined;
   /** Whether the password may differ from the one that etcd has. */
   isNew: boolean;
   permissions: Permission[];
 }
 
-/** What the config asks of etcd's authentication. */
+/** The authentication state that the config asks for. */
 export interface Wanted {
-  /** Absent: it stays as it is. */
+  /** Absent to leave authentication as it is. */
   enabled?: boolean | undefined;
   root: Pick<Account, "password"> & Partial<Pick<Account, "isNew">>;
   accounts: Account[];
-  /** Users that the last config had. */
+  /** Users that were removed from the config. */
   dropped: string[];
   qualified?: QualifiedUser[];
 }
 
 /**
- * The changes that lead from the live accounts to the wanted ones. Users and roles come before authentication is turned on, so
- * that no client is refused whose user is in the config.
+ * The changes that turn the live accounts into the wanted ones. Users and roles are created before authentication is
+ * turned on, so that no client whose user is in the config is rejected.
  */
 export function accountSteps(
   live: Accounts,
@@ -49,7 +49,7 @@ export function accountSteps(
   ];
 }
 
-/** Gives each full name the roles that its short name has after the steps `before`. */
+/** Gives each qualified name the roles that its short name has after the `before` steps. */
 export function qualifiedSteps(live: Accounts, users: QualifiedUser[], before: AccountChange[] = []): AccountChange[] {
   return users.flatMap(({ name: user, short }): AccountChange[] => {
     const coming = before.flatMap((step) => (step.kind === "give-role" && step.user === short ? [step.role] : []));
@@ -59,12 +59,12 @@ export function qualifiedSteps(live: Accounts, users: QualifiedUser[], before: A
   });
 }
 
-/** As long as authentication is off, nobody can tell whether etcd has the same password. */
+/** Always sets the password: while authentication is off, there is no way to check whether etcd already has it. */
 function rootSteps(live: Accounts, { password }: Wanted["root"]): AccountChange[] {
   return [...addRole(live, ROOT), ...userSteps(live, { name: ROOT, password, isNew: true })];
 }
 
-/** Makes the update's own user an administrator with this password. etcd demands the user root next to any other. */
+/** Makes the update's own user an administrator with this password. etcd requires the root user in addition. */
 export function administratorSteps(live: Accounts, { name, password }: EtcdUser): AccountChange[] {
   if (name === ROOT) return rootSteps(live, { password });
   return [...rootSteps(live, {}), ...userSteps(live, { name, password, isNew: true }, ROOT)];
@@ -81,7 +81,7 @@ export function stepsFor(live: Accounts, account: Account): AccountChange[] {
     ...addRole(live, role),
     // A grant for the same keys replaces the earlier one.
     ...missing.map((permission) => ({ kind: "grant", role, permission }) as const),
-    // Afterwards, so that a client whose prefix is widened is never refused.
+    // Revoke after granting, so that a client whose prefix is widened is never denied.
     ...surplus.map((permission) => ({ kind: "revoke", role, permission }) as const),
     ...userSteps(live, account),
   ];
@@ -111,7 +111,7 @@ function dropSteps(live: Accounts, name: string): AccountChange[] {
   ];
 }
 
-/** etcd keeps one permission for a range, so two of them would replace each other in every update. */
+/** Merges permissions for the same range. etcd keeps only one, so two would replace each other in every update. */
 export function merged(permissions: Permission[]): Permission[] {
   return permissions.flatMap((permission) => {
     const same = permissions.filter((each) => sameRange(each, permission));
@@ -126,7 +126,7 @@ function sameRange(a: Permission, b: Permission): boolean {
   return a.key === b.key && a.rangeEnd === b.rangeEnd;
 }
 
-/** Of the changes that are due now, those that the steps `earlier` leave. A restore sets the users of the config. */
+/** The changes that are still due after the `earlier` steps. A restore already sets up the config's users. */
 export function stepsAfter(earlier: PlanStep[], changes: AccountChange[]): PlanStep[] {
   const restores = earlier.some((step) => effectOf(step) === "replace-data");
   return changes

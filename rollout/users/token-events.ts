@@ -2,21 +2,21 @@ import { effectOf, type PlanStep } from "../plan";
 import type { Signing } from "./token-signing";
 
 /*
- * When etcd stops accepting the token that a client got for its password (server/auth in etcd's source).
+ * When etcd stops accepting the token that a client got for its password (see server/auth in etcd's source).
  *
- * A simple token is only in the memory of the members that ran when it was issued, and each of them drops it after five minutes
- * without a request. So it does not survive a restart, nor a move of its client to another member.
- * It also contains a Raft index, for which a member waits before it answers. A restore starts that index again.
+ * A simple token exists only in the memory of the members that were running when it was issued, and each of them drops
+ * it after five minutes without a request. So it survives neither a restart nor the client's move to another member. It
+ * also contains a Raft index that a member waits for before it answers, and a restore resets that index.
  *
- * A JWT has the revision of the auth store, which every change of any user or role raises.
+ * A JWT contains the revision of the auth store, which every change to any user or role increments.
  */
 
 export interface TokenEvent {
   /** For the warning. */
   cause: string;
-  /** Absent: the tokens of all users. */
+  /** Absent if the tokens of all users are affected. */
   user?: string;
-  /** etcd holds requests with an old token, so clients get no error that would make them sign in again. */
+  /** Whether etcd stalls requests with an old token, so that clients get no error that would make them sign in again. */
   hangs?: boolean;
 }
 
@@ -39,7 +39,7 @@ function memberChange(step: PlanStep): string | undefined {
   return changesMembers ? "adding or removing members" : undefined;
 }
 
-/** The steps during which etcd looks at tokens. */
+/** The steps during which etcd still checks tokens. */
 export function whileAuthenticating(steps: PlanStep[]): PlanStep[] {
   const end = steps.findIndex(({ kind }) => kind === "disable");
   return end < 0 ? steps : steps.slice(0, end);

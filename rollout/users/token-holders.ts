@@ -3,16 +3,16 @@ import { type Application, readApplications, readsOurFiles, readVisibleClients, 
 import { type Cluster, isOnKubernetes, type KubeCluster, ROOT, readUser } from "../cluster";
 import { userNamesOf } from "./names";
 
-/** Who may have got a token for a password. */
+/** The users and workloads that may hold a token obtained with a password. */
 export interface Holders {
   users: string[];
-  /** Those of them that the config does not know. etcd does not tell whether a user has a password. */
+  /** The `users` that are not in the config. etcd does not reveal whether a user has a password. */
   unlisted: string[];
   /** The workloads that an update can restart, and the users that each may sign in as. */
   workloads: { ref: string; users: string[] }[];
 }
 
-/** `existing`: the users that etcd has, and keeps. */
+/** `existing` lists the users that etcd has and that the update keeps. */
 export async function readHolders(cluster: Cluster, existing: string[], previous?: EtcdSpec): Promise<Holders> {
   const { spec } = cluster;
   const others = existing.filter(
@@ -58,7 +58,7 @@ async function isShared(cluster: KubeCluster, secretName: string): Promise<boole
   return clients.some(({ ref, secrets }) => ref !== oldMembers && secrets.includes(secretName));
 }
 
-/** New pods without the cluster's files could not connect: their program may add these after the cluster's update. */
+/** Excludes workloads whose new pods could not connect. Their program may add the cluster's files after this update. */
 export async function readRestartable(cluster: KubeCluster): Promise<Application[]> {
   const canConnect = (each: Application): boolean => readsOurFiles(each) || cluster.spec.tls!.client.alsoPlaintext;
   const applications = await readApplications(cluster);

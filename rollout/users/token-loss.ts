@@ -8,7 +8,7 @@ import { readSigning, signingOf } from "./token-signing";
 
 const MAX_NAMES = 8;
 
-/** What some steps do to clients with passwords. */
+/** The effect of a list of steps on clients that use passwords. */
 export interface TokenLoss {
   /** Absent if nobody loses a token. */
   lockout?: Lockout | undefined;
@@ -25,7 +25,7 @@ export async function findTokenLoss(
 ): Promise<TokenLoss> {
   const steps = whileAuthenticating(planned);
   const hasClients = observation.workload || spec.migrate;
-  // The worst case first, so that most previews ask nothing.
+  // Test the worst case first, so that most previews need no queries.
   if (!hasClients || !steps.some((step) => tokenEventOf(step, "changing"))) return NO_LOSS;
   const existing = await readUsers(observation, previous);
   if (!existing) return NO_LOSS;
@@ -36,7 +36,7 @@ export async function findTokenLoss(
     readHolders(observation.cluster.withSpec(spec), staying, previous),
   ]);
   const eventsOf = (step: PlanStep): TokenEvent[] => {
-    // If the signing changes, users change either afterwards, or before restarts that invalidate every token anyway.
+    // If the signing method changes, users change either afterwards, or before restarts that void all tokens anyway.
     const event = tokenEventOf(step, step.during === "users" ? signingOf(spec) : signing);
     return event && steps.includes(step) ? [event] : [];
   };
@@ -47,7 +47,7 @@ export async function findTokenLoss(
   };
 }
 
-/** Undefined while authentication is off. If no member answers, as before a recovery, the last config counts. */
+/** Undefined while authentication is off. If no member answers, as before a recovery, the previous config is used. */
 async function readUsers({ cluster, pods }: Observation, previous?: EtcdSpec): Promise<string[] | undefined> {
   const { etcd } = cluster.ports;
   const live = await cluster
@@ -67,8 +67,8 @@ function hits({ user }: TokenEvent, users: string[]): boolean {
 }
 
 /**
- * It names no workloads: no pod shows whether its library signs in again, and a policy on `cutsOff.workloads` would stop every
- * restart and every change of a password.
+ * The lockout names no workloads: a pod does not reveal whether its library signs in again, and a policy on
+ * `cutsOff.workloads` would block every restart and every password change.
  */
 function lockoutOf(events: TokenEvent[], { users, unlisted }: Holders): Lockout | undefined {
   const losing = users.filter((name) => events.some((event) => hits(event, [name])));

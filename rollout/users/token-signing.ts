@@ -5,14 +5,14 @@ import type { ManagedFields } from "../ports";
 
 const FLAG = "auth-token";
 
-/** `changing`: members that start sign tokens in another way than some that run. */
+/** `changing` means that newly started members sign tokens differently from some that are still running. */
 export type Signing = "simple" | "jwt" | "changing";
 
 export function signingOf(spec: EtcdSpec): Signing {
   return signerOf(spec) === undefined ? "simple" : "jwt";
 }
 
-/** The state may be lost, and an interrupted update may have set the template already, so both are compared with the spec. */
+/** Compares both the previous spec and the live template: the state may be lost, or the template may already be set. */
 export async function readSigning(observation: Observation, spec: EtcdSpec, previous = spec): Promise<Signing> {
   const wanted = signerOf(spec);
   if (signerOf(previous) !== wanted) return "changing";
@@ -34,7 +34,7 @@ function signerIn({ containers = [], volumes = [] }: PodSpec): string | undefine
   return signer(options, secret?.secretName, secret?.items?.[0]?.key);
 }
 
-/** What decides whether a member accepts a JWT; undefined for simple tokens. The lifetime is in the token itself. */
+/** The settings that determine whether a member accepts a JWT; undefined for simple tokens. The TTL is in the token. */
 function signer(options = "", secretName?: string, key?: string): string | undefined {
   const [type, ...settings] = options.split(",");
   if (type !== "jwt") return undefined;

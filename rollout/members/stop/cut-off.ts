@@ -4,8 +4,9 @@ import { LeaderWatch, mayHideQuorum } from "../leaderless";
 import type { StopProblem } from "./reasons";
 
 /**
- * The proof that a running member is no part of a quorum. Only the member itself can give it: one that is silent, or whose pod is
- * not ready, may serve clients. The others must show that they have a leader without it, or that there is none.
+ * Proves that a running member is not part of a quorum. Only the member itself can prove this: one that is silent, or
+ * whose pod is not ready, may still serve clients. The others must show that they have a leader without it, or that
+ * there is no leader.
  */
 export async function proveCutOff(
   cluster: Cluster,

@@ -6,7 +6,7 @@ import type { StopProblem, Target } from "./reasons";
 
 /* The proofs for stops that need no quorum afterwards. */
 
-/** The member list needs a quorum, so it is never the outdated one of a member that is cut off. */
+/** Reading the member list needs a quorum, so it is never a stale list from a member that is cut off. */
 export async function proveNoVote(cluster: Cluster, target: Target): Promise<StopProblem> {
   const members = await cluster.members(await cluster.allPods());
   const voter = members.find((member) => !member.isLearner && isStoppedBy(cluster, member, target));
@@ -29,7 +29,7 @@ function nameOf({ spec }: Cluster, member: Member): string {
   return ordinal === undefined ? member.name : memberName(spec, ordinal);
 }
 
-/** Waiting would not help: the update was planned for a cluster that does not run. */
+/** Throws instead of waiting, which would not help: the update was planned for a cluster that is not running. */
 export async function proveNeverFormed(cluster: Cluster): Promise<undefined> {
   const pods = await cluster.allPods();
   const publicStatus = await Promise.all(pods.map((pod) => cluster.publicStatus(pod).catch(tolerate("no-answer"))));
@@ -41,7 +41,7 @@ export async function proveNeverFormed(cluster: Cluster): Promise<undefined> {
     );
 }
 
-/** Only the ledger lets the next update start the members again. A workload that keeps all its pods needs no entry. */
+/** The next update can only start the members again if the ledger records the restore. Not needed if no pod stops. */
 export async function proveRestoring(cluster: Cluster, target: Target): Promise<StopProblem> {
   const workload = await cluster.workload();
   if ("scaled" in target && workload && target.replicas >= workload.replicas) return undefined;

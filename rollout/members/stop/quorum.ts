@@ -10,9 +10,9 @@ import { moveLeader, moveLeaderWithoutDials } from "../leadership";
 import { proveCutOff } from "./cut-off";
 import { type Drain, LEADS, overridesBudget, type Restart, type StopProblem } from "./reasons";
 
-/* The proofs that the cluster can do without a member that has a vote. */
+/* The proofs that the cluster can do without a voting member. */
 
-/** The slow checks come first. The last look takes one round trip, and nothing comes between it and the stop. */
+/** Runs the slow checks first. The final check takes one round trip, and the stop follows it immediately. */
 export async function proveRestart(cluster: Cluster, restart: Restart): Promise<StopProblem> {
   const { reason, pod, workload } = restart;
   const [restartProblem, lastLook] = await Promise.all([
@@ -32,7 +32,7 @@ async function prepareLook(
   { reason, pod, watch, health = votingHealth(cluster) }: Restart,
 ): Promise<() => Promise<StopProblem>> {
   if (reason === "trust-repair-with-pause") return async () => undefined;
-  // The status of a pod lags behind its process.
+  // A pod's status lags behind its process, so query the process too.
   if (!mayVote(pod) && !(await publicStatusOf(cluster, pod))) return () => proveDown(cluster, pod);
   if (reason === "trust-repair") return () => proveByMetrics(cluster, pod);
   if (reason === "cut-off") return () => proveCutOff(cluster, pod, watch);
@@ -42,8 +42,8 @@ async function prepareLook(
 }
 
 /**
- * Members that cannot dial their peers would never pass the checks of connections and renewals. Those that have restarted can dial
- * everybody once DNS has all addresses.
+ * Skips the connection and renewal checks, which members that cannot dial their peers would never pass. Restarted
+ * members can dial everybody once DNS has all the addresses.
  */
 async function askWithoutDials(health: HealthCheck, exempt: string | undefined): Promise<ClusterHealth | string> {
   const { cluster } = health;
@@ -61,7 +61,7 @@ async function proveDown(cluster: Cluster, { name }: LivePod): Promise<StopProbl
   return pods.some((pod) => pod.name === name && mayVote(pod)) ? `${name} runs again` : undefined;
 }
 
-/** Whether the voters that have answered a health check are a majority without this one. */
+/** Whether the voters that answered a health check form a majority without this member. */
 export function keepsQuorumWithout({ members, voters = [] }: ClusterHealth, name: string): boolean {
   return 2 * voters.filter(({ pod }) => pod.name !== name).length > votersIn(members);
 }
@@ -70,7 +70,7 @@ function votersIn(members: ClusterHealth["members"]): number {
   return members.filter(({ isLearner }) => !isLearner).length;
 }
 
-/** Asks the other voters of a healthy verdict once more. Each must still run, and follow a leader among them. */
+/** Queries the other voters of a healthy verdict once more. Each must still be running, and follow a leader among them. */
 async function proveQuorum(
   cluster: Cluster,
   { name }: LivePod,
@@ -81,7 +81,7 @@ async function proveQuorum(
     return noQuorum(name);
   const others = (verdict.voters ?? []).filter(({ pod }) => pod.name !== name);
   const [pods, statuses] = await Promise.all([
-    // A deleted pod answers until its node has heard of that, whereas systemd tells etcd at once.
+    // A deleted pod keeps answering until its node learns of the deletion, whereas systemd signals etcd at once.
     cluster.platform.recreatesMembers ? cluster.allPods() : undefined,
     Promise.all(others.map(({ pod }) => cluster.status(pod).catch(tolerate("no-answer")))),
   ]);
@@ -95,7 +95,9 @@ async function proveQuorum(
   return leaders.every((leader) => others.some(({ id }) => id === leader)) ? undefined : LEADS;
 }
 
-/** Members that refuse the update's client still answer on their metrics port, and their probes need a leader. */
+/**
+ * Members that reject the update's client still answer on their metrics port, and their probes pass only with a leader.
+ */
 async function proveByMetrics(cluster: Cluster, pod: LivePod): Promise<StopProblem> {
   const isLeader = (await publicStatusOf(cluster, pod))?.leads;
   if (isLeader && (await successorOf(cluster, pod))) return LEADS;
@@ -123,7 +125,7 @@ async function successorOf(cluster: Cluster, leader: LivePod): Promise<LivePod |
   return pickSuccessor(verdict.voters!.map(({ pod }) => pod).filter(({ name }) => name !== leader.name));
 }
 
-/** The stop needs a new proof afterwards, so this always returns something to wait for. */
+/** Transfers leadership. The stop needs a new proof afterwards, so this always returns a reason to wait. */
 export async function handOver(cluster: Cluster, restart: Restart, journal: Journal): Promise<string> {
   const { pod } = restart;
   if (restart.reason === "rejoined") return handOverToRestarted(cluster, restart, journal);

@@ -5,14 +5,15 @@ import type { LivePod, LiveWorkload } from "../../ports";
 import type { HealthCheck } from "../health-check";
 import type { LeaderWatch } from "../leaderless";
 
-/** What is to stop, and why. The reason decides what must be proven first. */
+/** What to stop, and why. The reason determines what must be proven first. */
 export type Stop = Restart | Drain | (Target & { reason: NoVote | Pause });
 
-/** A member that may vote starts again on its data. With one or two voters, writes pause meanwhile, as the plan says. */
+/** Restarts a member that may be voting, keeping its data. With one or two voters writes pause, as the plan says. */
 export interface Restart {
   /**
-   * In both repairs of trust, members refuse the update's client. In the one that pauses writes, they also refuse each other.
-   * `cut-off`: it runs without a leader. `rejoined`: it did so, until a member with the new template has dialled it.
+   * With both `trust-repair` reasons, members reject the update's client. With `trust-repair-with-pause`, they also
+   * reject each other. `cut-off` means that the member runs without a leader. `rejoined` means that it did so until a
+   * member on the new template dialled it.
    */
   reason:
     | "rolling-restart"
@@ -23,48 +24,50 @@ export interface Restart {
     | "trust-repair"
     | "trust-repair-with-pause";
   pod: LivePod;
-  /** With the template on which it is to start. */
+  /** The workload with the template on which the member will start. */
   workload: LiveWorkload;
-  /** For a caller that asks more of the others than their votes, such as ready pods. */
+  /** For a caller that requires more from the other members than their votes, such as ready pods. */
   health?: HealthCheck;
-  /** For `cut-off`, which takes more than one look. */
+  /** For `cut-off`, which takes more than one observation to prove. */
   watch?: LeaderWatch | undefined;
-  /** Gets the handover of a member that leads. Without it, that member keeps running, and the caller plans again. */
+  /**
+   * Records the handover if the member is the leader. Without a journal a leader keeps running, and the caller replans.
+   */
   journal?: Journal | undefined;
 }
 
-/** A voter sends its clients away before it is removed. That never pauses writes. */
+/** Stops a voter so that its clients move away before it is removed. This never pauses writes. */
 export interface Drain {
   reason: "removal";
   pod: LivePod;
   health: HealthCheck;
 }
 
-/** The member is a learner, has left the cluster, or belongs to one that has never had a leader. */
+/** The member is a learner, has left the cluster, or belongs to a cluster that has never had a leader. */
 type NoVote = "learner" | "removed" | "never-formed";
 
-/** These end the service of the whole cluster, because the config or the command asks for that. */
+/** These take the whole cluster out of service, because the config or the command asks for it. */
 type Pause = "restore" | "discard" | "destroy";
 
 export type Target =
-  /** Its controller or systemd starts it again. */
+  /** One pod, which its controller or systemd starts again. */
   | { pod: LivePod }
-  /** The pods from this ordinal on, by an apply of the workload with so many replicas. */
+  /** The pods from ordinal `replicas` upward, stopped by applying the workload with that many replicas. */
   | { scaled: KubeObject; replicas: number; fieldManager?: string }
-  /** All pods, with their workload. */
+  /** All pods, stopped by deleting their workload. */
   | { deleted: LiveWorkload }
-  /** The units on these hosts. A destroy also removes their other files. */
+  /** The units on these hosts. A destroy also removes the other files installed there. */
   | { units: string[] }
-  /** The unit on a machine that the config has dropped. */
+  /** The unit on a machine that was removed from the config. */
   | { dropped: HostSpec; owner: string };
 
-/** The member leads, and another voter could take over. */
+/** The member is the leader, and another voter could take over. */
 export const LEADS = Symbol();
 
-/** What a proof finds: nothing, a leader, or what there is to wait for. */
+/** The result of a proof: a reason to wait, `LEADS`, or undefined if the member may stop. */
 export type StopProblem = string | typeof LEADS | undefined;
 
-/** The part of a workload that scales it, and leaves its other fields to their managers. */
+/** A partial workload that sets only the replicas, and leaves the other fields to their managers. */
 export function scaling({ object }: LiveWorkload, replicas: number, fieldManager: string): Target {
   const { apiVersion, kind, metadata } = object;
   return {
@@ -74,7 +77,7 @@ export function scaling({ object }: LiveWorkload, replicas: number, fieldManager
   };
 }
 
-/** A budget counts ready pods, so it could forbid the very restarts that make pods ready again. */
+/** A disruption budget counts ready pods, so it could block the very restarts that make pods ready again. */
 export function overridesBudget(reason: Stop["reason"], { ready }: LivePod): boolean {
   return (
     reason === "trust-repair-with-pause" ||

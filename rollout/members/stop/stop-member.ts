@@ -6,8 +6,8 @@ import { handOver, proveDrain, proveRestart } from "./quorum";
 import { LEADS, overridesBudget, type Stop, type StopProblem } from "./reasons";
 
 /**
- * The only function that stops members. It makes one attempt: it looks at the members, and acts right afterwards if they
- * prove what the reason demands. Otherwise it returns what there is to wait for.
+ * The only function that stops members. It makes one attempt: it checks the members, and acts immediately if they prove
+ * what the reason requires. Otherwise it returns the reason to wait.
  */
 export async function stopMember(cluster: Cluster, stop: Stop): Promise<{ done: "stopped" | "leads" } | string> {
   const rejection = await prove(cluster, stop);
@@ -15,14 +15,14 @@ export async function stopMember(cluster: Cluster, stop: Stop): Promise<{ done: 
   return "journal" in stop && stop.journal ? handOver(cluster, stop, stop.journal) : { done: "leads" };
 }
 
-/** For a step that is repeated anyway. Returns what there is to wait for; undefined if the member was told to stop. */
+/** For callers that retry anyway. Returns the reason to wait, or undefined if the member was told to stop. */
 export async function tryStop(cluster: Cluster, stop: Stop): Promise<string | undefined> {
   const outcome = await stopMember(cluster, stop);
   if (typeof outcome === "string") return outcome;
   return outcome.done === "leads" ? "it has just become the leader" : undefined;
 }
 
-/** Repeats the attempt until the deadline of a step. `what`: such as `the members to stop`. */
+/** Retries until the step's deadline. `what` describes the wait, such as `the members to stop`. */
 export function awaitStop(cluster: Cluster, what: string, stop: Stop): Promise<void> {
   return cluster.wait("ETCD_QUORUM_AT_RISK", what, async () => (await tryStop(cluster, stop)) ?? { done: undefined });
 }

@@ -1,6 +1,6 @@
 import type { VisibleClient } from "../../applications";
 
-/** A change that some clients do not survive. The texts are clauses of its warning. */
+/** A change that locks some clients out. The text fields are clauses of the warning. */
 export interface Cause {
   kind:
     | "scheme"
@@ -10,19 +10,19 @@ export interface Cause {
     | "protocol"
     | `${"secret" | "certificate" | "user" | "flag" | "network"}/${string}`;
   change: string;
-  /** Summaries have it without `change`, so it must not refer to that. */
+  /** Summaries use this without `change`, so it must make sense on its own. */
   victims: string;
-  /** For the plan, if it is not that the victims lose access. */
+  /** Replaces the default summary in the plan, which says that the victims lose access. */
   summary?: string;
   fix: string;
-  /** If pods of the namespace have a better way. */
+  /** A better fix, if there is one, for pods in the namespace. */
   fixForPods?: string | undefined;
   hits(client: VisibleClient): boolean | Promise<boolean>;
-  /** Whether a pod that it hits may keep its access. */
+  /** Whether a pod that `hits` matches might still keep its access. */
   isUncertain?: boolean;
-  /** What it would take, if nothing suggests that it will happen. */
+  /** The condition for the lockout. Set only if nothing suggests that it will happen. */
   onlyIf?: string | undefined;
-  /** Whether it concerns no client that the preview cannot see. */
+  /** Whether only the pods that the preview can see are affected. */
   isOnlyForPods?: true;
 }
 
@@ -42,7 +42,10 @@ export async function isClient(client: VisibleClient): Promise<boolean> {
   return usesOurFiles(client) || (await client.endpoints()).length > 0;
 }
 
-/** For what no pod shows, such as the abilities of its TLS library. Naming every client would stop each such update at a policy. */
+/**
+ * A `hits` function for things that a pod does not reveal, such as the features of its TLS library. Naming every client
+ * instead would make a policy block every such update.
+ */
 export function cannotTell(): boolean {
   return false;
 }

@@ -19,11 +19,11 @@ import { givenFiles } from "../../sources";
 import { askedOffer, certificatesOf, coversName, type Offer, offerOf } from "../../x509";
 import { type Cause, cannotTell } from "./cause";
 
-/** The certificates to come on hosts, whose spec does not describe them. */
+/** The new certificates on hosts, where the spec does not describe them. */
 export interface Handed {
-  /** By folder. Absent if the preview does not know them yet. */
+  /** Keyed by directory. Absent if the preview does not know them yet. */
   leaves?: Record<string, { certificate: string }> | undefined;
-  /** What `tls.ca` is asked for. */
+  /** The server certificate that is requested from `tls.ca`. */
   ownServer?: LeafSpec | undefined;
 }
 
@@ -51,7 +51,7 @@ export async function readServerChange(
   const coming = askedOffer(asked);
   const before = former && askedServer(former);
   if (!before) return { served, coming };
-  // An issuer may add names to those that it is asked for, and will do so again.
+  // An issuer may add names to the requested ones, and the same issuer will add them again.
   const keepsIssuer = JSON.stringify(before.issuerRef) === JSON.stringify(asked.issuerRef);
   const dropped = lostServerNames(former, spec);
   const added = keepsIssuer ? served.names.filter((name) => !dropped.includes(name)) : [];
@@ -62,7 +62,7 @@ function askedServer({ tls, hosts }: EtcdSpec): LeafSpec | undefined {
   return tls?.secrets || hosts ? undefined : certificateOf(tls, "server");
 }
 
-/** The certificate in use, and its successor if somebody else has issued that. */
+/** Returns the certificate in use, and its replacement if that was issued externally. */
 async function readLeaves(
   { cluster, liveTls }: Observation,
   { tls }: EtcdSpec,
@@ -79,7 +79,7 @@ async function readLeaves(
   return [present, coming].map((leaf) => firstOf(leaf?.certificate));
 }
 
-/** A damaged certificate serves nobody, and the update may be about to replace it. */
+/** Ignores a corrupt certificate: no client can depend on it, and the update may be about to replace it. */
 function firstOf(pem = ""): X509Certificate | undefined {
   try {
     return certificatesOf(pem)[0];
@@ -104,7 +104,10 @@ const UNKNOWN_SERVER: Cause = {
   onlyIf: "the new server certificate lacks a name of the present one, or has another type of key",
 };
 
-/** Those of members that leave, and the wildcard for the members, whose own names every server certificate must cover. */
+/**
+ * Names that are safe to lose: those of departing members, and the member wildcard, because every server certificate
+ * must cover each member's own name anyway.
+ */
 function namesOfNobody(former: EtcdSpec | undefined, spec: EtcdSpec): string[] {
   if (spec.hosts)
     return droppedHosts(former, spec).flatMap(({ name, address }) => [name, canonicalIp(address) ?? address]);
@@ -141,7 +144,7 @@ function nameCauses(lost: string[], coming: Offer, former: EtcdSpec | undefined,
   ];
 }
 
-/** TLS libraries differ in algorithms and curves, but all that have ECDSA have P-256, and all take the usual sizes of RSA. */
+/** TLS libraries differ in algorithms and curves, but all with ECDSA support P-256, and all accept the usual RSA sizes. */
 function keyCauses(served: KeySpec, coming: KeySpec, { tls, hosts }: EtcdSpec): Cause[] {
   const typeOf = ({ algorithm, size }: KeySpec): string => (algorithm === "ECDSA" ? `ECDSA P-${size}` : algorithm);
   const [before, after] = [typeOf(served), typeOf(coming)];
@@ -161,7 +164,7 @@ function keyCauses(served: KeySpec, coming: KeySpec, { tls, hosts }: EtcdSpec): 
   ];
 }
 
-/** With authentication, the common name is the user. For names of the config, `userCauses` decides. */
+/** With authentication, the common name is the user. `userCauses` handles common names that the config sets. */
 export async function givenUserCauses(observation: Observation, spec: EtcdSpec, handed: Handed): Promise<Cause[]> {
   const secret = spec.tls!.secrets?.client;
   if (!secret || !spec.auth || spec.auth.enabled === false) return [];

@@ -19,7 +19,7 @@ interface Peer {
   ipBlock?: object;
 }
 
-/** Addresses that go, and clients that may no longer reach one. */
+/** Lockouts from addresses that disappear, or that some clients may not reach any more. */
 export function networkCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
   if (spec.hosts) return httpCauses(previous, spec);
   return [
@@ -51,13 +51,13 @@ function httpCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
   ];
 }
 
-/** The member that a host name leads to, and whether through its own Service. */
+/** The member that a host name points to, and whether the name is that of the member's own Service. */
 function memberOf(host: string, { name, namespace }: EtcdSpec): { ordinal: number; hasService: boolean } | undefined {
   const [, ordinal, next = namespace] = new RegExp(`^${name}-(\\d+)(?:$|\\.([^.]+))`).exec(host) ?? [];
   return ordinal === undefined ? undefined : { ordinal: Number(ordinal), hasService: next === namespace };
 }
 
-/** A client with several endpoints goes on with those that are left. */
+/** A client with several endpoints keeps working with the remaining ones. */
 function memberCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
   const leaving = Array.from({ length: previous.replicas }, (_, ordinal) => memberName(spec, ordinal)).slice(
     spec.replicas,
@@ -138,7 +138,7 @@ function serviceCauses({ service: before = {} }: EtcdSpec, spec: EtcdSpec): Caus
   ].filter((each): each is Cause => Boolean(each));
 }
 
-/** An empty list admits everybody. */
+/** An empty list allows all sources. */
 function admitsFewer(before: string[] = [], after: string[] = []): boolean {
   if (after.length === 0) return false;
   return !(before.length > 0 ? before : ["0.0.0.0/0"]).every((range) => after.some((wider) => isWithin(range, wider)));
@@ -169,13 +169,13 @@ function policyCauses(before: Peer[] | undefined, after: Peer[] | undefined): Ca
   ];
 }
 
-/** Whether a peer selects all pods of the namespaces in which another selects some. */
+/** Whether a NetworkPolicy peer covers `other`, by selecting every pod in the namespaces that `other` selects from. */
 function includes({ podSelector = {}, namespaceSelector, ipBlock }: Peer, other: Peer): boolean {
   if (ipBlock || other.ipBlock || !isDeepStrictEqual(podSelector, {})) return false;
   return isDeepStrictEqual(namespaceSelector, {}) || isDeepStrictEqual(namespaceSelector, other.namespaceSelector);
 }
 
-/** The labels of the namespace are not read, and an ipBlock is meant for clients outside. */
+/** Ignores namespace selectors, since namespace labels are not read, and ipBlocks, which are meant for outside clients. */
 function maySelect(peers: Peer[], { labels }: VisibleClient): boolean {
   return peers.some(({ ipBlock, podSelector = {} }) => !ipBlock && selects(podSelector, labels));
 }

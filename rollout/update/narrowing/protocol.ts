@@ -3,7 +3,7 @@ import type { MemberTls } from "../../../manifests";
 import type { Observation } from "../../cluster";
 import { type Cause, cannotTell, usesTls } from "./cause";
 
-/** The workload records the settings of its template, which members of an interrupted update may not have yet. */
+/** Checks `lastTls` too: after an interrupted update, members may not yet have the settings that the workload records. */
 export function protocolCauses({ liveTls, lastTls }: Observation, spec: EtcdSpec, key: KeySpec | undefined): Cause[] {
   const { minVersion, cipherSuites } = spec.tls!;
   const withOlder = [liveTls, lastTls].filter(
@@ -37,14 +37,14 @@ function suitesOf(listed: string[] = []): readonly string[] {
   return listed.length > 0 ? listed : CIPHER_SUITES;
 }
 
-/** Nobody has used a suite for another type of key. */
+/** A cipher suite for a different key type cannot have been in use. */
 function fits(suite: string, key: KeySpec | undefined): boolean {
   return !key || suite.includes("_RSA_") === (key.algorithm === "RSA");
 }
 
 type Flags = EtcdSpec["extraArgs"];
 
-/** The same for flags of `extraArgs`. `hasTls`: whether members serve TLS both now and afterwards. */
+/** Lockouts caused by flags in `extraArgs`. `hasTls` says whether members serve TLS both before and after the update. */
 export function flagCauses(before: Flags, after: Flags, hasTls: boolean): Cause[] {
   const isSet = (flag: string, value: string): boolean => after[flag] === value && before[flag] !== value;
   const cause = (flag: string, victims: string, hits: Cause["hits"] = cannotTell): Cause => ({
@@ -72,6 +72,6 @@ export function flagCauses(before: Flags, after: Flags, hasTls: boolean): Cause[
   ];
 }
 
-/** The rules of the config check the cluster's own client certificate. */
+/** Config validation already checks the cluster's own client certificate. */
 const hasOtherCertificate: Cause["hits"] = async (client) =>
   !client.leaves.some(({ alias }) => alias === "client") && (await usesTls(client));

@@ -11,7 +11,7 @@ import {
 import type { VisibleClient } from "../../applications";
 import { type Cause, isClient } from "./cause";
 
-/** What narrows through etcd's users. Without a list of users, the config says nothing about any. */
+/** Lockouts caused by changes to etcd's users. A config without a user list says nothing about any user. */
 export function userCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
   const { auth } = spec;
   if (!auth || auth.enabled === false) return [];
@@ -41,7 +41,7 @@ function narrowedCauses(before: UserSpec, previous: EtcdSpec, spec: EtcdSpec): C
   const after = spec.auth!.users!.find((user) => user.name === name);
   const lost = before.permissions.filter((permission) => !isGranted(permission, after?.permissions ?? []));
   if (after && lost.length === 0) return [];
-  // A pod that the update does not give its new certificate goes on with the old one.
+  // A pod keeps using its old certificate unless the update makes it load the new one.
   const shows = ({ leaves, keepsUp }: VisibleClient): boolean =>
     leaves.some(({ alias }) =>
       [spec, ...(keepsUp ? [] : [previous])].some((each) => userOf(certificateOf(each.tls, alias), each) === name),
@@ -67,7 +67,7 @@ function isGranted({ access, prefix, key }: PermissionSpec, granted: PermissionS
   return needed.every((right) => covering.some((each) => each.access === right || each.access === "readwrite"));
 }
 
-/** Certificates that get a common name without a user. */
+/** Lockouts from certificates whose new common name matches no user. */
 function renamedCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
   return ownCertificates(spec.tls).flatMap((leaf): Cause[] => {
     const before = userOf(certificateOf(previous.tls, leaf.alias), previous);
@@ -92,7 +92,7 @@ function mayHaveUser(leaf: LeafSpec, spec: EtcdSpec): boolean {
   return spec.tls?.secrets !== undefined || users.includes(userOf(leaf, spec)!);
 }
 
-/** The user of the config whose permissions a certificate has. */
+/** The configured user whose permissions a certificate has. */
 function userOf(leaf: LeafSpec | undefined, spec: EtcdSpec): string | undefined {
   return qualifiedUsers(spec).find(({ name }) => name === leaf?.commonName)?.short ?? leaf?.commonName;
 }

@@ -118,7 +118,7 @@ async function fromFile(
 ): Promise<Omit<Start, "stored">> {
   const { kube } = cluster.ports;
   const left = await unapplied(kube, file);
-  if (left.length > 0 && mayDeleteUnreachable(file, record, wantedConfig(source, record.finished).spec)) {
+  if (left.length > 0 && isAbandoned(file, record, wantedConfig(source, record.finished).spec)) {
     const lock = { ...record.lock, serial: file.serial + 1, parent: digestOf(record.lock) };
     const rewrite = "take back the last change of the lock file, which was not applied";
     return {
@@ -136,7 +136,7 @@ async function fromFile(
 }
 
 /** Whether to discard the unapplied change. If a reviewer or admission policy rejected it, it must not block the fix. */
-function mayDeleteUnreachable(file: Lock, record: UpdateRecord, wanted: EtcdSpec): boolean {
+function isAbandoned(file: Lock, record: UpdateRecord, wanted: EtcdSpec): boolean {
   return digestOf(file) !== digestOf(record.lock) && !same(file.spec, wanted);
 }
 

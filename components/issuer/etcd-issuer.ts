@@ -16,7 +16,7 @@ import { replacesNamespace } from "../resources/namespace-origin";
 import { ObjectParent } from "../resources/object-parent";
 import { stackName } from "../resources/rollout-outputs";
 import type { IssuerReference } from "../state/outputs";
-import { declareIssuer, issuerSecretGuard } from "./issuer";
+import { declareIssuer, previousGenerationKeeper } from "./issuer";
 import { namespaceOfIssuer } from "./namespace";
 import { keepProtectedGenerations } from "./protected-generations";
 import { noteSharedIssuer } from "./shared";
@@ -60,7 +60,7 @@ export class EtcdIssuer extends ObjectParent {
       replacesNamespace: replacesNamespace(args.namespace),
       from: (map) => mapInput(real, ({ spec }) => map(spec)),
     });
-    const keep = issuerSecretGuard(() => place, shape.spec, facts, objects);
+    const keep = previousGenerationKeeper(() => place, shape.spec, facts, objects);
     noteSharedIssuer({ name, resource: this, issuer: shape.spec, keep });
     keepProtectedGenerations(this, this, keep);
     void declareProtection(name, this, objects);

@@ -51,7 +51,7 @@ export function declareIssuer(
   return declared;
 }
 
-export function issuerSecretGuard(
+export function previousGenerationKeeper(
   place: () => ChildContext,
   present: IssuerSpec | undefined,
   facts: Omit<Settings, "shape" | "from" | "namespace">,
@@ -85,7 +85,7 @@ export function declareOwnIssuer(
   const objects = shape
     ? declareIssuer(within(), { ...facts, shape, from, namespace: cluster.namespace }, dependsOn)
     : [];
-  const keep = issuerSecretGuard(within, shape, facts, [...dependsOn, ...objects]);
+  const keep = previousGenerationKeeper(within, shape, facts, [...dependsOn, ...objects]);
   if (part && !cluster.shape.tls?.pauseCAChange) keepProtectedGenerations(place.parent, part, keep);
   return { objects, keep };
 }

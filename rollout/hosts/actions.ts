@@ -76,7 +76,7 @@ export const install: Action<HostsWork, OperationKind | undefined> = {
     if (steps.length > 0) return { steps, notes, result: "create" };
     if (hasLostMajority(cluster.spec, presence)) return { result: "none" };
     if (isEarly) {
-      await assertFreeSpace(cluster);
+      await assertQuotaLeft(cluster);
       return { steps: [EARLY_STEP], result: "reissue" };
     }
     const lost = await cluster.ports.hosts.lostFolders();
@@ -99,7 +99,7 @@ export const install: Action<HostsWork, OperationKind | undefined> = {
       await awaitMembers((await observe(cluster)).cluster);
       for (const step of steps) journal.note(step, "UpdateDatabase");
       // The preview stopped before this check.
-      await assertFreeSpace(cluster);
+      await assertQuotaLeft(cluster);
     }
     await hosts.forgetKept(facts.flatMap(({ name, kept }) => (kept ? [name] : [])));
     return undefined;
@@ -151,7 +151,7 @@ function closeSteps(spec: EtcdSpec, presence: ClusterPresence): PlanStep[] {
     : [];
 }
 
-async function assertFreeSpace(cluster: Cluster): Promise<void> {
+async function assertQuotaLeft(cluster: Cluster): Promise<void> {
   refuse(await lowerQuotaProblems(await observe(cluster), cluster.spec));
 }
 

@@ -54,8 +54,8 @@ export async function expiredMounts(observation: KubeObservation, known?: Map<st
     if (!exists && secretName === heldSecretName(cluster.spec) && holdsServer(cluster.spec, liveTls)) return [];
     if (exists && !(await hasExpired(cluster, secretName))) return [];
     // An issuer that let a certificate expire may be the reason why the config moved away from it.
-    const mayDeleteUnreachable = exists && !secretsFor(cluster.spec.tls, alias).includes(secretName);
-    if (!mayDeleteUnreachable && (await isRenewed(cluster, secretName, alias))) return [];
+    const isNoLongerUsed = exists && !secretsFor(cluster.spec.tls, alias).includes(secretName);
+    if (!isNoLongerUsed && (await isRenewed(cluster, secretName, alias))) return [];
     const source = await sourceOf(observation, others);
     return exists || source.from !== undefined ? [{ alias, secretName, ...source }] : [];
   };

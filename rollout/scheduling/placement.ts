@@ -94,7 +94,7 @@ class Scheduler {
     const whyApart = apartRule(next, nodes, neighbours);
     const verdicts: NodeProblem[] = [];
     for (const node of [...allowed.filter(isOwn), ...allowed.filter((each) => !isOwn(each))]) {
-      const verdict = whyClosed(next, node) ?? (await this.whyNotSpread(replacement, node, whyApart, neighbours));
+      const verdict = whyClosed(next, node) ?? (await this.whyNoPlace(replacement, node, whyApart, neighbours));
       if (verdict) {
         verdicts.push(verdict);
         continue;
@@ -116,7 +116,7 @@ class Scheduler {
     return [];
   }
 
-  private async whyNotSpread(
+  private async whyNoPlace(
     replacement: Replacement,
     node: KubeObject,
     whyApart: NodeRule,

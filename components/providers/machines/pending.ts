@@ -32,8 +32,8 @@ export function emptyProblems(deletions: PendingDeletions, empty: string[], disc
   const linked = pending.filter(({ isLinked }) => isLinked);
   if (linked.length > 0) return [pendingProblem(deletions, members, linked)];
   const isGone = (name: string): boolean => news.access.hosts.some((host) => host.name === name && host.gone);
-  const mayDeleteUnreachable = discards || isRestore(olds.spec, news.spec) || lost.every(isGone);
-  if (mayDeleteUnreachable || pending.length + dropped.length === 0) return [];
+  const acceptsDataLoss = discards || isRestore(olds.spec, news.spec) || lost.every(isGone);
+  if (acceptsDataLoss || pending.length + dropped.length === 0) return [];
   const rule = `there is no data on ${lost.join(", ")}, and after this update Pulumi may delete resources that have it: ${listed([...pending.map(({ entry }) => entry), ...dropped])}`;
   const fix =
     "Give these hosts their previous machines again, and move one member per update. If a member has lost its data, name it in etcd:rollout.replace";

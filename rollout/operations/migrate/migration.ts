@@ -198,7 +198,7 @@ async function findJoinable(cluster: KubeCluster): Promise<Joinable> {
   const names = pods.map(({ name }) => name);
   const unfit = unfitProblem(spec, members, version);
   if (unfit) return { problems: [unfit], members: [] };
-  const problems = [...foreignFiles(spec, members, names), ...differences(spec, members, version)];
+  const problems = [...foreignMemberProblems(spec, members, names), ...differences(spec, members, version)];
   problems.push(...(await copyProblems(cluster, pods)));
   const learners = members.filter(({ isLearner }) => isLearner);
   const learner = learnerProblem(spec, learners);
@@ -239,7 +239,7 @@ function withOtherScheme(spec: EtcdSpec, members: Member[]): Member | undefined 
 }
 
 /** Members outside the old StatefulSet would never be removed from the cluster. */
-function foreignFiles(spec: EtcdSpec, members: Member[], pods: string[]): CodedProblem[] {
+function foreignMemberProblems(spec: EtcdSpec, members: Member[], pods: string[]): CodedProblem[] {
   const others = members.filter(({ name }) => !pods.includes(name)).map(({ name, id }) => name || id);
   if (others.length === 0) return [];
   const rule = `all members of its etcd must be its pods, but ${others.join(", ")} ${others.length === 1 ? "is" : "are"} not`;

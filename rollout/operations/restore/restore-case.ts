@@ -87,8 +87,8 @@ export function restoreProblems(state: RestoreState, { backup }: EtcdSpec, ledge
   const { phase, token, saved, staged, members } = restore;
   // `discard` can be withdrawn while all volumes still exist. Releases without test restores do not record what they
   // saved.
-  const mayDeleteUnreachable = isSnapshot(token) && (isPastReturn(restore) || !staged);
-  const isSafe = phase === undefined ? state.answers : saved !== undefined || mayDeleteUnreachable;
+  const acceptsDataLoss = isSnapshot(token) && (isPastReturn(restore) || !staged);
+  const isSafe = phase === undefined ? state.answers : saved !== undefined || acceptsDataLoss;
   if (isSafe || members === 0 || backup?.restore?.discard) return [];
   const why =
     phase === undefined || isSnapshot(token) ? "no member answers" : `the recovery from ${token} is not complete`;

@@ -110,8 +110,8 @@ function goalOf(
 ): string | undefined {
   const { token, phase, saved, served } = restore;
   if (phase === undefined || phase === "stopped") return asked;
-  const mayDeleteUnreachable = asked !== undefined && backup?.restore?.discard;
-  if (phase === "written" && (serves || (served && !mayDeleteUnreachable))) return token;
+  const acceptsDataLoss = asked !== undefined && backup?.restore?.discard;
+  if (phase === "written" && (serves || (served && !acceptsDataLoss))) return token;
   return asked ?? (backup && saved) ?? token;
 }
 

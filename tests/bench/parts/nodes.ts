@@ -34,11 +34,11 @@ async function fillTo(kube: Kube, count: number): Promise<void> {
   const added = Array.from({ length: count - length }, (_, index) => idleNode(length + index));
   await inBatches(added, (node) => kube.apply(node));
   // Until the controller has given up on each node, its writes would take the processor from the previews.
-  const mayDeleteUnreachable = ({ metadata, spec }) =>
+  const isGivenUp = ({ metadata, spec }) =>
     !metadata.name.startsWith(PREFIX) || spec.taints.some(({ key }) => key === "node.kubernetes.io/unreachable");
   await eventually("the added nodes to count as unreachable", 15 * 60_000, async () => {
     await sleep(POLL_MS);
-    return (await kube.list("v1", "Node")).every(mayDeleteUnreachable);
+    return (await kube.list("v1", "Node")).every(isGivenUp);
   });
 }
 

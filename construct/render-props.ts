@@ -73,7 +73,7 @@ function renderUnlocked(config: Record<string, unknown>, options: Unlocked): Loc
 export const UNLOCKED = problem(
   "lock",
   undefined,
-  "is not set, so a change of TLS that you apply to a running cluster stops it when the members next restart",
+  "is not set, so a TLS change that you apply to a running cluster stops it when the members next restart",
   "Use a lock file, as in docs/gitops.md#move-a-running-cluster-to-a-lock-file",
 );
 

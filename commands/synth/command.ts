@@ -138,7 +138,7 @@ function writeSettled(
 }
 
 const WITHOUT_LOCK =
-  "Without --lock, a change of TLS that you apply to a running cluster stops it when the members next restart: see docs/gitops.md.";
+  "Without --lock, a TLS change that you apply to a running cluster stops it when the members next restart: see docs/gitops.md.";
 
 type Values = ReturnType<typeof readOptions<typeof OPTIONS>>["values"];
 

@@ -46,7 +46,7 @@ async function announced(component: pulumi.Resource): Promise<pulumi.Resource[]>
   // A component has no outputs until its first update ends, and the state may be read during that update.
   const isNew = (await outputsOf(component)).every((outputs) => Object.keys(outputs).length === 0);
   if (isNew && children.length === 0) return [];
-  const stays = children.length > 0 ? ". The former CA's key therefore stays until the next update" : "";
+  const stays = children.length > 0 ? ". The previous CA's key therefore stays until the next update" : "";
   warnOfOption(component, {
     path: "option protect",
     value: true,

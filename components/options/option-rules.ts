@@ -40,7 +40,7 @@ export const OPTION_RULES: Record<keyof Options, Rule> = {
   hooks: WORKS,
   retainOnDelete: {
     verdict: "warning",
-    rule: "every child inherits it, so what an update removes stays, too, such as a former CA's key or the certificate of a removed client, which is still renewed",
+    rule: "every child inherits it, so what an update removes stays, too, such as a previous CA's key or the certificate of a removed client, which is still renewed",
     fix: "Use protect to guard the component, and set retainOnDelete only to take it out of the stack",
   },
   ignoreChanges: noEffect("Remove it, and leave unchanged the arguments that must not change"),

@@ -5,7 +5,7 @@ import { Refusal } from "../../rollout";
 export function namespaceRefusal(namespace: string, loss: string): Refusal {
   const rule = `comes from a Namespace that this update would replace, and Kubernetes would delete ${loss} with it`;
   const fix =
-    "Take that change back, or remove this component in an update before. See docs/pulumi.md (Outputs of other resources)";
+    "Revert the change, or remove this component in a separate update first. See docs/pulumi.md (Outputs of other resources)";
   return new Refusal([codedProblem(null, "namespace", namespace, rule, fix)]);
 }
 

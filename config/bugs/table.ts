@@ -103,7 +103,7 @@ export const ETCD_BUGS: Readonly<Record<string, readonly EtcdBug[]>> = {
       fixed: ["3.5.18"],
     },
     {
-      effect: "a former leader can revoke leases that are still being renewed",
+      effect: "a previous leader can revoke leases that are still being renewed",
       pulls: [17425],
       fixed: ["3.5.13"],
       when: ["members"],

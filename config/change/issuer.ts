@@ -11,7 +11,7 @@ export function changedCaProblems(old: IssuerSpec, next: IssuerSpec, path: strin
   const changed = (["commonName", "subject", "privateKey", "issuerRef"] as const).filter(
     (key) => !isDeepStrictEqual(old[key], next[key]),
   );
-  const fix = `Set etcd:${joinPath(path, "generation")} to ${next.generation + 1} as well, which creates a new CA, or take the change back`;
+  const fix = `Set etcd:${joinPath(path, "generation")} to ${next.generation + 1} as well, which creates a new CA, or revert the change`;
   return changed.map((key) => problem(joinPath(path, key), next[key], "cannot be changed in a CA that exists", fix));
 }
 

@@ -93,7 +93,7 @@ an entry of a list. \`EtcdHosts\` has [its own page](hosts-keys.md). \`make sche
     {
       title: "TLS: rotation and a new CA",
       introduction:
-        "To change the CA, raise `tls.issuer.generation` or `tls.ca.generation`. The guide to [TLS](../tls.md) has the steps.",
+        "To rotate the CA, raise `tls.issuer.generation` or `tls.ca.generation`. The guide to [TLS](../tls.md) has the steps.",
       keys: ["tls.rotate", "tls.pauseCAChange", "tls.restartPolicy"],
     },
     {

@@ -50,7 +50,7 @@ CA or certificates, and \`rootPassword\`. In a key, \`[]\` stands for an entry o
     },
     {
       title: "TLS",
-      introduction: "See the guides to [changes of TLS](../tls.md) and to [security](../security.md).",
+      introduction: "See the guides to [TLS changes](../tls.md) and to [security](../security.md).",
       keys: ["tls"],
     },
     {

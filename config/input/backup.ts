@@ -116,7 +116,7 @@ export const backup = section({
   before: flag()
     .optional()
     .describe(
-      "Whether an update takes a snapshot before it restarts members for a change of TLS or of etcd's version, and before it moves them to another StorageClass. If the snapshot fails, no member is restarted or moved. Default: false.",
+      "Whether an update takes a snapshot before it restarts members for a TLS change or a new etcd version, and before it moves them to another StorageClass. If the snapshot fails, no member is restarted or moved. Default: false.",
     ),
   restore: restore.optional().describe("Restores a snapshot."),
   image: text(IMAGE)

@@ -80,7 +80,7 @@ const jumpHost = section({
   user: text({ ...SYSTEM_USER, fix: "Write the user for the SSH login" })
     .optional()
     .describe(
-      "User for the login on the jump host, which needs no rights there. Default: `user` of the host behind it.",
+      "User for the login on the jump host, which needs no privileges there. Default: `user` of the host behind it.",
     ),
   privateKeyFile: text(LOCAL_PATH)
     .optional()
@@ -95,7 +95,7 @@ const jumpHost = section({
 const sshFields = {
   user: text({ ...SYSTEM_USER, fix: "Write the user for the SSH login" })
     .optional()
-    .describe("User for the SSH login. Any other user than root needs the right to run `sudo -n`. Default: `root`."),
+    .describe("User for the SSH login. Any other user than root needs permission to run `sudo -n`. Default: `root`."),
   port: wholeNumber(PORT).optional().describe("Port of the SSH server. Default: 22."),
   privateKeyFile: text(LOCAL_PATH)
     .optional()
@@ -228,7 +228,7 @@ const backup = section({
     .describe("Folder in which each host keeps the snapshots of its member. `pulumi destroy` keeps them."),
   retention,
   before: before.describe(
-    "Whether an update takes a snapshot before it restarts members for a change of TLS or of etcd's version. If the snapshot fails, no member is restarted. Default: false.",
+    "Whether an update takes a snapshot before it restarts members for a TLS change or a new etcd version. If the snapshot fails, no member is restarted. Default: false.",
   ),
   restore: section({ snapshot, discard })
     .optional()

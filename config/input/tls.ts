@@ -155,7 +155,7 @@ export const tls = section({
   pauseCAChange: flag()
     .optional()
     .describe(
-      "Pauses a change of the CA for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Remove this setting to complete the change.",
+      "Pauses a CA rotation for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Remove this setting to complete the change.",
     ),
   restartPolicy: z
     .enum(["IfRequired", "Always"])

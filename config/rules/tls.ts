@@ -117,7 +117,7 @@ function* sharedSecrets(tls: TlsInput, spec: Pick<EtcdSpec, "name" | "tls">): It
     (alias) => alias !== "metrics-exporter" && !listed.some((each) => each.alias === alias),
   );
   const owners = new Map(unlisted.map((alias) => [leafSecretName(spec, alias, source), `the ${alias} certificate`]));
-  owners.set(heldSecretName(spec), "a change of the CA");
+  owners.set(heldSecretName(spec), "a CA rotation");
   if (tls.issuer) owners.set(spec.tls!.issuerRef!.name, "the issuer's CA");
   for (const { alias, path, secretName = leafSecretName(spec, alias, source) } of listed) {
     const owner = owners.get(secretName);

@@ -24,7 +24,7 @@ export async function clockSkew(ports: Ports): Promise<ClockSkew | undefined> {
   const times = `${new Date(clock.machine()).toISOString()} here, ${new Date(theirs).toISOString()} there`;
   const effect =
     Math.abs(aheadMs) > LONGEST_CLOCK_WAIT_MS
-      ? "this machine may consider the members' certificates expired or not valid yet, and then cannot ask the members"
+      ? "this machine may consider the members' certificates expired or not valid yet, and then cannot connect to etcd"
       : "an update may have to wait that long for new certificates, and members may seem not to answer meanwhile";
   const text = `the clock of this machine is ${difference(aheadMs)} the cluster's (${times}): ${effect}. Correct this clock, or the cluster's if that is wrong`;
   return { aheadMs, text };

@@ -25,6 +25,6 @@ export function dueOnHosts(installed: string[], isPaused = false): string {
   if (ends.length === 0) return NEVER;
   const due = `The next update is due before ${moment(Math.min(...ends))}, when the first certificate expires.`;
   return isPaused
-    ? `${due} While a change of the CA is paused, the old CA or its server certificate may expire sooner.`
+    ? `${due} While a CA rotation is paused, the old CA or its server certificate may expire sooner.`
     : due;
 }

@@ -153,7 +153,7 @@ export function withCopies(leaves: LeafTerm[], copied: LeafAlias[] = []): LeafTe
 export function formerCertificateNotes(leaves: LeafTerm[], now: number): string[] {
   return leaves.flatMap(({ loaded: { by, formerEnds = 0 } = {} }) =>
     formerEnds > now
-      ? `${by} has a renewed certificate, which no pod of the namespace mounts. If it still uses the former one, restart it with the new files before ${moment(formerEnds)}`
+      ? `${by} has a renewed certificate, which no pod of the namespace mounts. If it still uses the previous one, restart it with the new files before ${moment(formerEnds)}`
       : [],
   );
 }

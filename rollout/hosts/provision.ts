@@ -147,7 +147,7 @@ function outdatedHosts(
   if (present.length === 0) return [];
   const hosts = cluster.spec.hosts!;
   const { unit, state, tls } = layoutOf(hosts);
-  const rule = "still has the files of a former member, and the cluster's TLS has changed since that member left";
+  const rule = "still has the files of a previous member, and the cluster's TLS has changed since that member left";
   const fix = `Reinstall the machine. Or stop its service ${hosts.service}, delete ${unit}, ${state} and ${tls}, move the contents of ${hosts.dataDir} elsewhere, and run \`systemctl daemon-reload\``;
   return withData
     .filter((pod) => !present.includes(tlsOf(pod)))

@@ -27,7 +27,7 @@ export const uninstallDropped: Action<HostsWork> = {
       journal.note(releaseStep(host), "UpdateDatabase", failure);
       if (failure !== undefined)
         ports.report.warn?.(
-          `the former machine of ${host.name} (${host.address}) was not cleaned up: ${failure}. If it comes back, disable its service ${spec.hosts!.service}, and delete its keys in ${spec.hosts!.configDir}/tls`,
+          `the previous machine of ${host.name} (${host.address}) was not cleaned up: ${failure}. If it comes back, disable its service ${spec.hosts!.service}, and delete its keys in ${spec.hosts!.configDir}/tls`,
         );
     }
   },

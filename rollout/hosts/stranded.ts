@@ -181,7 +181,7 @@ async function restartAll(cluster: HostsCluster, rescue: Rescue, journal: Journa
         const now = (await cluster.pods()).find((each) => each.name === name);
         if (now && now.revision !== FOREIGN_TEMPLATE) return { done: undefined };
         if (now) await stopMember(cluster, { reason: "trust-repair-with-pause", pod: now, workload });
-        return "it still has its former unit";
+        return "it still has its previous unit";
       },
       { soon: true },
     );

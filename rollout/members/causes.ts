@@ -23,7 +23,7 @@ const REMEDIES: Record<StartFailure["kind"], string> = {
   memory: "Raise etcd:resources.limits.memory",
   crash: "If the config is the cause, correct etcd:settings, etcd:extraArgs or etcd:extraEnv",
   config: "Correct etcd:pod or etcd:extraEnv, or create what they name",
-  node: "Make room on the node, or correct etcd:resources.requests or etcd:pod",
+  node: "Free up resources on the node, or correct etcd:resources.requests or etcd:pod",
   volume: "Provide the volume, or correct etcd:pod.volumes",
 };
 

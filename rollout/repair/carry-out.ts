@@ -79,9 +79,9 @@ class RepairRestarter {
       this.members = [...new Set([...this.members, ...this.down])];
       await this.run(manifest);
       error.message +=
-        "\nThe update has repaired the members' trust with their former settings, and all members serve. Each update with this config tries the new ones again";
+        "\nThe update has repaired the members' trust with their previous settings, and all members serve. Each update with this config tries the new ones again";
     } catch (second) {
-      error.message += `\nThe former settings have not helped: ${failedStep(second).message}`;
+      error.message += `\nThe previous settings have not helped: ${failedStep(second).message}`;
     }
     return error;
   }

@@ -18,9 +18,9 @@ export const NAMED_CHECKS: Record<CheckName, NamedCheck> = {
   quota: { skipIf: "the quota is raised before the pods are created", partOf: "admission" },
   objects: { skipIf: "something else provides the object in time", partOf: "admission" },
   nodes: { skipIf: "you know that the scheduler will find a node" },
-  placementPolicy: { skipIf: "your PetSet controller creates the pods all the same" },
+  placementPolicy: { skipIf: "your PetSet controller creates the pods anyway" },
   eviction: { skipIf: "the eviction will be allowed when the member's turn comes" },
-  features: { skipIf: "your Kubernetes supports the field all the same" },
+  features: { skipIf: "your Kubernetes supports the field anyway" },
   diskSpace: { skipIf: "the volume has more room than its claim says" },
 };
 

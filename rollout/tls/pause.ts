@@ -40,7 +40,7 @@ async function mentionPause(planning: Planning, settled: Trust | undefined): Pro
   const warning =
     old.length > 0 || servesOldServerCert(observation)
       ? `${KEY} pauses the change of the CA: members still trust ${describeOldCas(old, settled) || "the old CA"}, and keep their server certificate. When every client has loaded the output caBundle and its new certificate, remove the key`
-      : `${KEY} is set: a change of the CA pauses as soon as the members trust both CAs`;
+      : `${KEY} is set: a CA rotation pauses as soon as the members trust both CAs`;
   return { warnings: [warning] };
 }
 
@@ -169,7 +169,7 @@ function notRenewed(update: Update, { held, validTo }: Renewal, why = "the old C
         "tls.pauseCAChange",
         true,
         rule,
-        "Complete the change of the CA before you add members",
+        "Complete the CA rotation before you add members",
       ),
     ]);
   }

@@ -131,7 +131,7 @@ async function caCauses(planning: Planning, trust: ComingTrust): Promise<Cause[]
   return [
     {
       ...newCa(planning),
-      change: "this update completes the change of the CA",
+      change: "this update completes the CA rotation",
       ...(previous?.tls?.pauseCAChange && { fix: `restart them before you remove ${PAUSE}` }),
       victims: "clients that have not loaded both CAs and their new certificate",
       hits: async (client) =>

@@ -73,7 +73,7 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
       if (spec.tls) await pruneBundle(cluster);
       running.forget();
       await running.do(dropSecrets);
-      const pause = spec.tls?.pauseCAChange ? ", which pauses changes of the CA" : "";
+      const pause = spec.tls?.pauseCAChange ? ", which pauses CA rotations" : "";
       journal.condition("UpdateDatabase", `every member matches the spec${pause}`);
     }
     if (tokens) await running.do(restartForTokens, tokens);

@@ -4,7 +4,7 @@ import { HostsScenario } from "./world/hosts/scenario";
 
 describe.each([
   ["a rolling restart", { ca: "a", snapshotCount: 7 }],
-  ["a change of the CA", { ca: "b" }],
+  ["a CA rotation", { ca: "b" }],
 ])("NOSPACE is raised on hosts during %s", (_, change) => {
   test.each([{ defragment: "1" }, { quota: "8Gi" }])("and %j ends it", async (edit) => {
     const scenario = new HostsScenario(3, []);

@@ -51,7 +51,7 @@ test("an application elsewhere counts with the present certificate, and gets a n
   world.passTime(80);
   const { day, notes } = await job();
   expect(day).toBeGreaterThan(110);
-  expect(notes.join()).toContain("If it still uses the former one");
+  expect(notes.join()).toContain("If it still uses the previous one");
 });
 
 test("one whose files the program copies needs no such note", async () => {

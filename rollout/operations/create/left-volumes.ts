@@ -26,7 +26,7 @@ export async function foreignClaimsWarning(cluster: KubeCluster): Promise<string
   const claims = (await readClaims(cluster).catch(tolerate("forbidden"))) ?? [];
   const names = namesOf(claims.filter(({ claim }) => isForeign(claim, cluster.spec)));
   if (names.length === 0) return undefined;
-  return `the members would write to PersistentVolumeClaim ${names.join(", ")}, which this cluster has not made. It will not serve data that another installation has left there. To bring that data along, start the former etcd again, choose another etcd:name, and set etcd:migrate (docs/migrate.md). If you have made the claims for this cluster, there is nothing to do`;
+  return `the members would write to PersistentVolumeClaim ${names.join(", ")}, which this cluster has not made. It will not serve data that another installation has left there. To bring that data along, start the previous etcd again, choose another etcd:name, and set etcd:migrate (docs/migrate.md). If you have made the claims for this cluster, there is nothing to do`;
 }
 
 /**

@@ -126,7 +126,7 @@ function infeasible(name: string, size: string, why: string): FatalError {
   const rule = `the storage system refuses to grow PersistentVolumeClaim ${name} to this size: ${why}`;
   return new FatalError(
     "ETCD_VOLUME_UNAVAILABLE",
-    describeProblem(problem("storage.size", size, rule, "Write a smaller size, or the former one")),
+    describeProblem(problem("storage.size", size, rule, "Write a smaller size, or the previous one")),
   );
 }
 

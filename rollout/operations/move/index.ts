@@ -84,5 +84,5 @@ async function dueMoves(
 }
 
 function movesNote(members: string[]): string {
-  return `${members.join(", ")}: one after the other copies the data of the others to a new volume, and its former volume is deleted. Meanwhile the cluster survives one failure less`;
+  return `${members.join(", ")}: one after the other copies the data of the others to a new volume, and its previous volume is deleted. Meanwhile the cluster survives one failure less`;
 }

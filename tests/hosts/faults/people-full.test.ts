@@ -131,7 +131,7 @@ describeHostFaults(
         await run.start().succeed();
         expect(startsOfOthers()).toEqual(once);
       },
-      // The member has its former unit again, and systemd may start that one as soon as the files are back.
+      // The member has its previous unit again, and systemd may start that one as soon as the files are back.
       restarts: [3, 4],
     },
     {

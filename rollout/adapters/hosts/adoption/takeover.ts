@@ -71,7 +71,7 @@ function keptNotes({ hosts }: EtcdSpec, members: Candidate[]): string[] {
   const paths = [...new Set(members.map(({ etcd }) => etcd.unitPath))];
   const files = paths.map((path) => (path === unit ? `is kept as ${replaced}` : `stays at ${path}`)).join(" or ");
   return [
-    `takes over ${names}: the data, the cluster's ID, and the members' IDs and names stay. The former service file ${files}; the files that it names stay, too`,
+    `takes over ${names}: the data, the cluster's ID, and the members' IDs and names stay. The previous unit file ${files}; the files that it names stay, too`,
   ];
 }
 

@@ -16,7 +16,7 @@ export function* tlsProblems(member: Candidate): Iterable<TakeoverProblem> {
     return yield mismatch("adopt", true, rule, fix);
   }
   if (member.refusesUpdates) {
-    const rule = `${name} admits neither its server nor its peer certificate as a client's, so the update cannot ask it`;
+    const rule = `${name} admits neither its server nor its peer certificate as a client's, so the update cannot connect to it`;
     const fix =
       "Add the CA of a certificate that is valid for clients, usually the peer's, to the file of --trusted-ca-file, and restart one member after the other";
     yield mismatch("adopt", true, rule, fix);

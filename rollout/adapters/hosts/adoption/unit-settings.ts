@@ -71,7 +71,7 @@ export function adoptedDropIn(etcd: RunningEtcd): string | undefined {
     ...kept.filter((each) => each.section === section).map(lineOf),
   ]);
   return [
-    "# Settings of the former service file. pulumi-etcd has written them once, and you may change them.",
+    "# Settings of the previous unit file. pulumi-etcd has written them once, and you may change them.",
     ...lines,
   ].join("\n");
 }
@@ -83,7 +83,7 @@ export function unitProblems(member: Candidate): TakeoverProblem[] {
   return replacedDropIns(member.etcd)
     .filter((path) => posix.dirname(path) !== dropIns)
     .map((path) => {
-      const rule = `the drop-in ${path} on ${nameOf(member)} would also change how the new service file starts etcd`;
+      const rule = `the drop-in ${path} on ${nameOf(member)} would also change how the new unit file starts etcd`;
       return mismatch("service", hosts.service, rule, `Move it to ${dropIns}, and run \`systemctl daemon-reload\``);
     });
 }

@@ -80,7 +80,7 @@ test("the usual service file can be taken over; the notes say what stays and whi
   expect({ notes, problems }).toMatchInlineSnapshot(`
 {
   "notes": [
-    "takes over controller-0: the data, the cluster's ID, and the members' IDs and names stay. The former service file is kept as /etc/systemd/system/etcd.service.replaced; the files that it names stay, too",
+    "takes over controller-0: the data, the cluster's ID, and the members' IDs and names stay. The previous unit file is kept as /etc/systemd/system/etcd.service.replaced; the files that it names stay, too",
     "--cert-file: /etc/etcd/kubernetes.pem => /etc/etcd/tls/server/tls.crt",
     "--initial-cluster: controller-0=https://10.240.0.10:2380 => (none)",
     "--initial-cluster-state: new => (none)",

@@ -26,7 +26,7 @@ test("a host that returns gets the present certificates before it joins, and not
 describe.each([0, 2])("the host db-%i is refused until it is cleaned up, if it has missed", (ordinal) => {
   test.each([
     ["the addition of TLS", {}, { ca: "a" }],
-    ["a change of the CA", { ca: "a" }, { ca: "b" }],
+    ["a CA rotation", { ca: "a" }, { ca: "b" }],
     ["the removal of TLS", { ca: "a" }, {}],
   ])("%s", async (_, from, to) => {
     const scenario = await afterAbsence(ordinal, from, to);

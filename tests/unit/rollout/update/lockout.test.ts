@@ -83,7 +83,7 @@ test("the end of a pause names only pods that are older than the new files", asy
   await scenario.once(tls({ pauseCAChange: true }, "ca-b"));
   const pods = [PODS[0]!, pod("fresh", files("orders"), {}, "2099-01-01T00:00:00Z")];
   const { warnings } = await shown(scenario, tls({}, "ca-b"), pods);
-  expect(warnings[0]).toMatch(/^pod\/orders will lose access: this update completes the change of the CA/);
+  expect(warnings[0]).toMatch(/^pod\/orders will lose access: this update completes the CA rotation/);
 });
 
 test("a CA that is renewed with its key cuts nobody off", async () => {

@@ -8,7 +8,7 @@ const etcd = new EtcdCluster("orders", {
   defaults: 2,
   namespace,
   replicas: 3,
-  tls: { issuer: {}, clients: [{ name: "checkout", duration: "43800h" }] },
+  tls: { issuer: {}, clients: [{ name: "checkout" }] },
 });
 
 export const { endpoints, clientSecretNames, trustBundleName } = etcd;

@@ -50,7 +50,7 @@ writeFileSync(
   join(repository, "docs/reports/release.md"),
   `# Results of the release suite
 
-\`make test-release\` runs [every suite](../reference/support.md#what-was-tested-against-what), with its
+\`make test-release\` runs [every suite](../reference/support.md#test-coverage), with its
 [stand-ins](../reference/support.md#stand-ins), and \`make release-report\` writes this page. A result is outdated once the product, the test
 or a test harness has changed. The minutes are the sum over the last run of each file, although several files run at once. For the simulation,
 they include waiting for the CPU. [The data](release.jsonl) has a line for each run.

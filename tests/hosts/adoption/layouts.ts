@@ -6,7 +6,7 @@ import type { Pki } from "./pki";
  * The paths, settings and certificates that common installers and guides give an etcd. The installers themselves are not run.
  */
 
-export interface RestoreTarget {
+export interface Site {
   machines: Machine[];
   machine: Machine;
   /** The name of its member. */
@@ -26,7 +26,7 @@ export interface Layout {
   hasTls: boolean;
   hasPasswords?: boolean;
   /** The files of one host, by path. */
-  files(site: RestoreTarget): Record<string, string>;
+  files(site: Site): Record<string, string>;
   /** The user that owns these folders, which nobody else may enter. */
   owned?: string[];
 }
@@ -40,12 +40,12 @@ const asVariables = (settings: object) =>
   lines(settings, (key, value) => `ETCD_${key.toUpperCase().replaceAll("-", "_")}="${value}"\n`).join("");
 const unit = (service: string[], head = ["After=network.target"]) =>
   ["[Unit]", ...head, "[Service]", "Type=notify", ...service, "[Install]", "WantedBy=multi-user.target"].join("\n");
-const addresses = ({ machines }: RestoreTarget) => machines.map(({ address }) => address);
-const machineNames = ({ machines }: RestoreTarget) => machines.map(({ name }) => name);
+const addresses = ({ machines }: Site) => machines.map(({ address }) => address);
+const machineNames = ({ machines }: Site) => machines.map(({ name }) => name);
 
 /** A certificate's files on the host, and the flags that name them. */
 function served(
-  { pki }: RestoreTarget,
+  { pki }: Site,
   issued: string,
   [certificate, key, ca]: string[],
   planes: string[],
@@ -62,7 +62,7 @@ function served(
 }
 
 /** Issues the certificate that all hosts share, once. */
-function shared(site: RestoreTarget, name: string, names: string[]): string {
+function shared(site: Site, name: string, names: string[]): string {
   if (site.machine === site.machines[0]) site.pki.issue(name, { by: "ca", names });
   return name;
 }
@@ -70,7 +70,7 @@ function shared(site: RestoreTarget, name: string, names: string[]): string {
 const BOTH = ["", "peer-"];
 const NODES = ["node1", "node2", "node3"];
 
-function hardWay(site: RestoreTarget, planes: string[], settings: object) {
+function hardWay(site: Site, planes: string[], settings: object) {
   const names = ["10.32.0.1", ...addresses(site), "127.0.0.1", "kubernetes", "kubernetes.default"];
   const paths = ["kubernetes.pem", "kubernetes-key.pem", "ca.pem"].map((file) => `/etc/etcd/${file}`);
   const { flags, files } = served(site, shared(site, "kubernetes", names), paths, planes, true);

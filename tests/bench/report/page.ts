@@ -4,6 +4,7 @@ import { seconds, tableHead, tableLine } from "../../e2e/harness/reports/rows";
 import {
   ADD,
   BUSY,
+  GITOPS,
   NEW_ISSUER,
   PLAIN_RESTART,
   REMOVE,
@@ -15,7 +16,7 @@ import {
 } from "../changes";
 import { PHASES } from "../phases";
 import { DNS_CACHE_SECONDS, HANDOVER_MS, PROXY_SYNC_SECONDS, USERS_ROUND_TRIP_MS } from "../settings";
-import { type Harm, median, merge, type Result, type TimeRow } from "./results";
+import { type Harm, median, merge, missedGoals, type Result, type TimeRow } from "./results";
 
 export const FILES = { data: "docs/reports/speed.json", page: "docs/reports/speed.md", readme: "README.md" };
 
@@ -25,6 +26,10 @@ const ALL_CHANGES = [...TITLES, ...TITLES.map(withPeers), WITH_PODS, PLAIN_RESTA
 const LOSSES = ["lost leases", "lost leaderships", "missed watch events"];
 const HARM = [...LOSSES, "writes", "failed without retries", "failed with retries", "longest request"];
 const LOADED = ["change", "time", "pod restarts", ...HARM, "lost writes"];
+
+const LATENCY = "The milliseconds in a row's name are the round-trip latency from Pulumi to the API server.";
+const COMMAND_PROFILE = `Besides restarting the members, the command runs the app and plans, which takes as long as a preview, and runs the apply command for each
+stage. Both compile the TypeScript app. The rest is health checks, leadership transfers, and for TLS waiting for cert-manager and DNS.`;
 
 /** Puts one row into the files of the repository at `root`. */
 export function publish(root: string, latest: Result): void {
@@ -43,6 +48,8 @@ export function withFigures(readme: string, results: Result[]): string {
 export function page(results: Result[]): string {
   const quiet = results.filter((row) => "samplesMs" in row).filter(({ load }) => !load);
   const isRotation = ({ what }: Result): boolean => what.startsWith("rotat");
+  const isCommand = ({ what }: Result): boolean => Object.values(GITOPS).some((title) => what.startsWith(title));
+  const missed = results.filter((row) => "samplesMs" in row).flatMap(missedGoals);
   const rolled = results
     .filter((row) => "outcome" in row)
     .map(({ what, outcome, harm }) => [what, outcome, ...harmCells(harm)]);
@@ -54,30 +61,33 @@ export function page(results: Result[]): string {
     busyClients(results),
     slowProxy(results),
     timeSection("## A rotation", quiet.filter(isRotation)),
+    timeSection("## cdk8s and GitOps", quiet.filter(isCommand), COMMAND_PROFILE),
     timeSection(
       "## Previews, and other times",
-      quiet.filter((row) => !isRotation(row)),
+      quiet.filter((row) => !isRotation(row) && !isCommand(row)),
     ),
     rolled.length > 0 &&
       "## Changing TLS without this package\n\nHere Kubernetes rolls out the final manifests by itself. Each row is one run.",
     table(["what", "outcome", ...HARM], rolled),
     origin(results.filter((row) => "outcome" in row)),
+    missed.length > 0 && `## Missed goals\n\n${missed.map((goal) => `- ${goal}`).join("\n")}`,
     readFileSync(join(__dirname, "method.txt"), "utf8"),
   );
 }
 
-function timeSection(heading: string, rows: (TimeRow & Result)[]): string | undefined {
+function timeSection(heading: string, rows: (TimeRow & Result)[], introduction = LATENCY): string | undefined {
   if (rows.length === 0) return undefined;
   const cells = rows.map(({ what, samplesMs, reference }) => [
     what,
     seconds(median(samplesMs)),
+    seconds(Math.max(...samplesMs)),
     String(samplesMs.length),
     reference ? `${reference.name}: ${seconds(reference.ms)}` : "-",
   ]);
   return paragraphs(
     heading,
-    "The milliseconds in a row's name are Pulumi's distance from the cluster.",
-    table(["what", "median", "runs", "compared with"], cells),
+    introduction,
+    table(["what", "median", "slowest", "runs", "compared with"], cells),
     origin(rows),
   );
 }

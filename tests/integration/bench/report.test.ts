@@ -89,6 +89,8 @@ test("a run replaces only its own rows, and the README gets the median time and 
   expect(speed.match(/^(\| preview|- The row).*/gm)).toEqual([
     expect.stringMatching(/, 0 ms \| 1.9 s /),
     expect.stringMatching(/, 100 ms \| 8.8 s /),
+    expect.stringContaining('"add TLS" misses the goal for longest request in ms, with 5000'),
+    expect.stringContaining('"preview, 100 ms" misses the goal for time, with 8.8 s'),
   ]);
   expect(speed).toContain("The code of new and old was measured on a laptop.");
   expect(speed.match(/^\| add TLS.*/gm)).toEqual(["| add TLS | 62 s | 6 | 0 | 0 | 0 | 3,000 | 1 | 0 | 5,000 ms | 0 |"]);
@@ -126,7 +128,10 @@ test("the README and the report show the recorded results", () => {
 });
 
 test("the results of a table are from one machine", () => {
-  const sections = read(FILES.page).split("## Method")[0].split(/^## /m).slice(1);
+  const sections = read(FILES.page)
+    .split(/## Missed goals|## Method/)[0]
+    .split(/^## /m)
+    .slice(1);
   expect(new Set(sections.map((text) => text.match(/ was measured on /g)?.length))).toEqual(new Set([1]));
 });
 

@@ -24,6 +24,7 @@ import {
   nearOutages,
   Refusal,
   readableLifetimes,
+  readCertificateLifetimes,
   reconcilePeerServices,
   removeBackupAccount,
   reportTrustExpiry,
@@ -114,9 +115,10 @@ export const membership: KubeMethods<MembershipInputs> = {
     const outlook = early(
       cluster.retry("the dates of certificates and snapshots", () => {
         const viewed = new Cluster(viewOf(ports), spec);
+        const read = readCertificateLifetimes(viewed);
         return Promise.all([
-          timeDependentOutputs(viewed),
-          readableLifetimes(viewed),
+          timeDependentOutputs(viewed, read),
+          readableLifetimes(viewed, read),
           asksIssuers ? failingIssuers(viewed) : [],
         ]);
       }),
@@ -202,8 +204,8 @@ async function reportDeleted(ports: ProviderPorts, last: EtcdSpec | undefined, s
 }
 
 /** The outputs that change between updates: when certificates expire, and when the last snapshot was taken. */
-async function timeDependentOutputs(cluster: KubeCluster): Promise<object> {
-  const [trust, last] = await Promise.all([trustOutputs(cluster), lastBackup(cluster)]);
+async function timeDependentOutputs(cluster: KubeCluster, lifetimes?: Promise<LeafTerm[]>): Promise<object> {
+  const [trust, last] = await Promise.all([trustOutputs(cluster, lifetimes), lastBackup(cluster)]);
   return { ...trust, lastBackup: last };
 }
 

@@ -36,9 +36,12 @@ export interface TrustOutputs {
 }
 
 /** Reads the outputs. If something is forbidden or damaged, the update does not fail: the outputs contain the error. */
-export async function trustOutputs(cluster: KubeCluster): Promise<TrustOutputs> {
+export async function trustOutputs(
+  cluster: KubeCluster,
+  read: Promise<LeafTerm[]> = readCertificateLifetimes(cluster),
+): Promise<TrustOutputs> {
   try {
-    return outputsOf(await readCertificateLifetimes(cluster));
+    return outputsOf(await read);
   } catch (error) {
     return { trustHoldsUntil: "", trust: [`not known: ${expected(error, "forbidden", "invalid").message}`] };
   }
@@ -53,8 +56,11 @@ function outputsOf(leaves: LeafTerm[]): TrustOutputs {
 }
 
 /** Empty if something is forbidden or damaged. */
-export async function readableLifetimes(cluster: KubeCluster): Promise<LeafTerm[]> {
-  return (await readCertificateLifetimes(cluster).catch(tolerate("forbidden", "invalid"))) ?? [];
+export async function readableLifetimes(
+  cluster: KubeCluster,
+  read: Promise<LeafTerm[]> = readCertificateLifetimes(cluster),
+): Promise<LeafTerm[]> {
+  return (await read.catch(tolerate("forbidden", "invalid"))) ?? [];
 }
 
 /** Reads the lifetime of every certificate, its current CA, and the CA that will sign its replacement. */

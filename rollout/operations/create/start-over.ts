@@ -2,9 +2,9 @@ import { isMoved, recoveryClaimNames } from "../../../config";
 import { finalStage, type KubeObject } from "../../../manifests";
 import { type KubeAction, type Running, renderingOf } from "../../action";
 import { shareFields } from "../../checks";
-import { awaitTemplate, CALL_DEADLINE_MS, type Cluster, type Journal, type KubeCluster } from "../../cluster";
+import { awaitTemplate, type Cluster, type Journal, type KubeCluster } from "../../cluster";
 import { awaitDeletion, deleteData, isEmpty, namesOf, readVolumes, type Volume } from "../../data";
-import { awaitStop, scaling, tryStop } from "../../members";
+import { awaitStop, HealthCheck, removeMember, scaling, tryStop } from "../../members";
 import type { PlanStep } from "../../plan";
 import type { LiveWorkload } from "../../ports";
 import { renderStage } from "../../restarts";
@@ -65,8 +65,8 @@ function removeLearner(cluster: KubeCluster, { id, name }: NonNullable<Seed["lea
     const listed = (await cluster.members([])).find((member) => member.id === id);
     if (!listed) return { done: undefined };
     if (!listed.isLearner) return "somebody has promoted it";
-    await cluster.askAny([], (address) => cluster.ports.etcd.removeMember(address, id, CALL_DEADLINE_MS));
-    return "it is still listed";
+    const learner = { id, name, isLearner: true, pod: undefined };
+    return (await removeMember(new HealthCheck(cluster), learner, [])) ?? "it is still listed";
   });
 }
 

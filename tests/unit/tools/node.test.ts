@@ -50,3 +50,13 @@ test("a fetched Node that does not start, as without glibc, is refused", () => {
   const result = choose("20.0.0", "Linux x86_64", { fetched: "/bin/false" });
   expect(result).toMatchObject(refusal("does not run on this system"));
 });
+
+test("the build says in one line that Node is too old to run TypeScript", () => {
+  const check = (...flags) =>
+    spawnSync(process.execPath, [...flags, join(__dirname, "../../../tools/check-node.cjs")], { encoding: "utf8" });
+  expect(check()).toMatchObject({ status: 0, stderr: "" });
+  expect(check("--no-experimental-strip-types")).toMatchObject({
+    status: 1,
+    stderr: expect.stringMatching(/^.*needs Node 22\.18 or newer.*make build.*\n$/),
+  });
+});

@@ -140,7 +140,9 @@ class Scheduler {
       pods.filter(({ spec }) => spec.nodeName === name),
     );
     if (!full && !seesAll) this.doubts.add(unseenWarning("nodes", "list the pods of all namespaces"));
-    return full ? { node: name, why: full, fix: "Free up resources there, or lower etcd:resources.requests" } : undefined;
+    return full
+      ? { node: name, why: full, fix: "Free up resources there, or lower etcd:resources.requests" }
+      : undefined;
   }
 
   /** The pods that occupy a node at the time when `pod` is scheduled. */

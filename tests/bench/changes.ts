@@ -16,7 +16,7 @@ export interface Change extends Load {
 
 export const NEW_ISSUER: Change = {
   name: "issuer",
-  title: "change the CA",
+  title: "CA rotation",
   from: "https",
   to: "https",
   before: FIRST_ISSUER,
@@ -38,7 +38,7 @@ export const tlsOf = (issuer: string | undefined): Args | undefined => (issuer ?
 export const ownTlsOf = (issuer: string | undefined): Args | undefined =>
   issuer ? ownIssuer([FIRST_ISSUER, SECOND_ISSUER].indexOf(issuer) + 1) : undefined;
 
-export const WITH_PODS = "change the CA, without `stableEndpoints`";
+export const WITH_PODS = "CA rotation, without `stableEndpoints`";
 
 export const withPeers = (title: string): string => `${title}, with \`stablePeers\``;
 export const UNCACHED = `${withPeers(ADD.title)} and no DNS cache`;

@@ -13,7 +13,7 @@ const WORK = {
 const GOAL = 1.15;
 
 export type Variant = keyof typeof VARIANTS;
-/** Milliseconds of processor time. */
+/** Milliseconds of CPU time. */
 export type Costs = Record<keyof typeof WORK, number>;
 
 /** `origin`: a sentence on the commit and the machine. */
@@ -36,9 +36,9 @@ export function costPage(samples: Record<Variant, Costs[]>, origin: string): str
   const missed = works
     .filter((work) => work !== "connections" && !(ratio("split", work) <= GOAL))
     .map((work) => WORK[work]);
-  return `# What TLS costs the members
+  return `# CPU overhead of TLS
 
-The table has the processor time of three members together, as the median and the range of ${samples.plain.length} runs. The bold figure is the median ratio to the
+The table has the CPU time of three members together, as the median and the range of ${samples.plain.length} runs. The bold figure is the median ratio to the
 time without TLS in the same run. Keys are RSA 2048, which is the default, except in the last column.
 
 ${[...tableHead(["work", ...Object.values(VARIANTS)]), ...rows].join("\n")}

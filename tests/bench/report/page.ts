@@ -60,10 +60,10 @@ export function page(results: Result[]): string {
     cacheCost(results),
     busyClients(results),
     slowProxy(results),
-    timeSection("## A rotation", quiet.filter(isRotation)),
+    timeSection("## Certificate rotation", quiet.filter(isRotation)),
     timeSection("## cdk8s and GitOps", quiet.filter(isCommand), COMMAND_PROFILE),
     timeSection(
-      "## Previews, and other times",
+      "## Previews and other timings",
       quiet.filter((row) => !isRotation(row) && !isCommand(row)),
     ),
     rolled.length > 0 &&
@@ -114,8 +114,8 @@ function headlines(results: Result[]): string {
   const rows = named(results, ...TITLES, withPeers(NEW_ISSUER.title), PLAIN_RESTART);
   if (rows.length === 0) return "This release has not been measured yet.";
   const cells = rows.map(({ what, samplesMs, load }) => [
-    what === PLAIN_RESTART ? "for comparison: `kubectl rollout restart`" : what,
-    wholeSeconds(samplesMs),
+    what === PLAIN_RESTART ? "for comparison: an ordinary rolling update" : what,
+    `${wholeSeconds(samplesMs)}${samplesMs.length > 1 ? ` (${wholeSeconds([Math.max(...samplesMs)])})` : ""}`,
     count(load!.restarts),
     `${count(load!.failedOnce + load!.failedRetrying)} of ${count(load!.writes)}`,
     `${count(load!.longestMs)} ms`,
@@ -123,7 +123,7 @@ function headlines(results: Result[]): string {
   ]);
   const losses = ["Lost writes", "Lost leases", "Missed watch events"];
   return paragraphs(
-    `${conditions(rows)} [Speed](${FILES.page}) has the method and the machine.`,
+    `${conditions(rows)}${rows.some(({ samplesMs }) => samplesMs.length > 1) ? " The slowest run is in parentheses." : ""} [Speed](${FILES.page}) has the method and the machine.`,
     table(["Change", "Time", "Pod restarts", "Failed writes", "Longest request", ...losses], cells),
   );
 }
@@ -131,7 +131,7 @@ function headlines(results: Result[]): string {
 function tlsChanges(results: Result[]): string | undefined {
   const rows = named(results, ...ALL_CHANGES);
   if (rows.length === 0) return undefined;
-  return paragraphs("## Changes of TLS", conditions(rows), table(LOADED, rows.map(loadedCells)), origin(rows));
+  return paragraphs("## TLS changes", conditions(rows), table(LOADED, rows.map(loadedCells)), origin(rows));
 }
 
 function cacheCost(results: Result[]): string | undefined {
@@ -141,7 +141,7 @@ function cacheCost(results: Result[]): string | undefined {
   if (!cached?.reference) return undefined;
   const factor = (median(cached.samplesMs) / cached.reference.ms).toFixed(2);
   return paragraphs(
-    "## The cost of a DNS cache",
+    "## DNS caching",
     `With \`service.stablePeers\`, adding TLS behind the cache takes ${factor} times as long as without one.`,
     table(LOADED, uncached.map(loadedCells)),
     origin(rows),
@@ -159,7 +159,7 @@ function busyClients(results: Result[]): string | undefined {
   ]);
   return paragraphs(
     "## Busy clients",
-    "Further clients without retries write 1,000 times a second, and in bursts of 200 twice a second.",
+    "Additional clients without retries write 1,000 times a second, and in bursts of 200 twice a second.",
     table([...LOADED, `failed more than ${HANDOVER_MS} ms from a handover`], cells),
     `These clients and the members fill both cores, so Pulumi needs several times as long as usual to start and to compile the program. Meanwhile the
 clients write more data, which the members then have to load. The next table shows where the time goes.`,

@@ -94,7 +94,7 @@ test("a run replaces only its own rows, and the README gets the median time and 
   ]);
   expect(speed).toContain("The code of new and old was measured on a laptop.");
   expect(speed.match(/^\| add TLS.*/gm)).toEqual(["| add TLS | 62 s | 6 | 0 | 0 | 0 | 3,000 | 1 | 0 | 5,000 ms | 0 |"]);
-  expect(readme).toContain("| add TLS | 62 s | 6 | 1 of 3,000 | 5,000 ms | 0 | 0 | 0 |");
+  expect(readme).toContain("| add TLS | 62 s (90 s) | 6 | 1 of 3,000 | 5,000 ms | 0 | 0 | 0 |");
   expect(readme).toContain("medians of 3 runs");
 });
 

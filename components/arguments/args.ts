@@ -161,7 +161,7 @@ export interface TlsArgs {
   qualifiedNamesOnly?: pulumi.Input<boolean> | undefined;
   /** A token of your choice, such as a date. Each new value reissues every certificate once. TLS must be on already. With `tls.ca`, removing the token reissues them, too. */
   rotate?: string | number | undefined;
-  /** Pauses a change of the CA for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Remove this setting to complete the change. */
+  /** Pauses a CA rotation for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Remove this setting to complete the change. */
   pauseCAChange?: boolean | undefined;
   /** Whether new certificates restart the members. With `IfRequired`, members load them while they run, and restart only for a change such as other trusted CAs or another Secret. With `Always`, members restart one at a time after every reissue and rotation. Changing the policy itself restarts them once. Default: `"IfRequired"`. */
   restartPolicy?: pulumi.Input<"IfRequired" | "Always"> | undefined;
@@ -458,7 +458,7 @@ export interface BackupArgs {
   s3?: S3Args | undefined;
   /** Any other storage that rclone knows, such as GCS or Azure Blob, also with encryption. It cannot be combined with `volume`. */
   remote?: RemoteArgs | undefined;
-  /** Whether an update takes a snapshot before it restarts members for a change of TLS or of etcd's version, and before it moves them to another StorageClass. If the snapshot fails, no member is restarted or moved. Default: false. */
+  /** Whether an update takes a snapshot before it restarts members for a TLS change or a new etcd version, and before it moves them to another StorageClass. If the snapshot fails, no member is restarted or moved. Default: false. */
   before?: pulumi.Input<boolean> | undefined;
   /** Restores a snapshot. */
   restore?: RestoreArgs | undefined;

@@ -58,7 +58,7 @@ export interface HostTlsArgs {
   rotate?: string | number | undefined;
   /** A client certificate for each application, which `client(name).files()` returns. It needs `tls.ca` or `caKey`. Adding one restarts no member. */
   clients?: HostClientCertificateArgs[] | undefined;
-  /** Pauses a change of the CA for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Remove this setting to complete the change. */
+  /** Pauses a CA rotation for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Remove this setting to complete the change. */
   pauseCAChange?: boolean | undefined;
   /** How members serve clients on port 2379 while TLS is on. */
   client?: HostClientArgs | undefined;
@@ -229,7 +229,7 @@ export interface HostBinaryArgs {
 }
 
 export interface HostSshArgs {
-  /** User for the SSH login. Any other user than root needs the right to run `sudo -n`. Default: `root`. */
+  /** User for the SSH login. Any other user than root needs permission to run `sudo -n`. Default: `root`. */
   user?: pulumi.Input<string> | undefined;
   /** Port of the SSH server. Default: 22. */
   port?: pulumi.Input<number> | undefined;
@@ -255,7 +255,7 @@ export interface HostHostArgs {
 }
 
 export interface HostHostSshArgs {
-  /** User for the SSH login. Any other user than root needs the right to run `sudo -n`. Default: `root`. */
+  /** User for the SSH login. Any other user than root needs permission to run `sudo -n`. Default: `root`. */
   user?: pulumi.Input<string> | undefined;
   /** Port of the SSH server. Default: 22. */
   port?: pulumi.Input<number> | undefined;
@@ -276,7 +276,7 @@ export interface HostJumpHostArgs {
   host: pulumi.Input<string>;
   /** Port of its SSH server. Default: 22. */
   port?: pulumi.Input<number> | undefined;
-  /** User for the login on the jump host, which needs no rights there. Default: `user` of the host behind it. */
+  /** User for the login on the jump host, which needs no privileges there. Default: `user` of the host behind it. */
   user?: pulumi.Input<string> | undefined;
   /** Path of the key for the jump host. Default: `privateKeyFile` of the host behind it, or the agent. */
   privateKeyFile?: pulumi.Input<string> | undefined;
@@ -293,7 +293,7 @@ export interface HostBackupArgs {
   directory?: pulumi.Input<string> | undefined;
   /** Which snapshots are kept. Older ones are deleted only after a new one was verified. */
   retention?: HostRetentionArgs | undefined;
-  /** Whether an update takes a snapshot before it restarts members for a change of TLS or of etcd's version. If the snapshot fails, no member is restarted. Default: false. */
+  /** Whether an update takes a snapshot before it restarts members for a TLS change or a new etcd version. If the snapshot fails, no member is restarted. Default: false. */
   before?: pulumi.Input<boolean> | undefined;
   /** Restores a snapshot that is in `directory` on one of the hosts. */
   restore?: HostRestoreArgs | undefined;

@@ -32,7 +32,9 @@ function failureRows(attempts: Attempts): string[] {
   return attempts.flatMap((result, index) => {
     const { suite, file, commit, failed, reason = "not recorded" } = result;
     const text = reason.replace(/[\\`*_|<[]/g, "\\$&");
-    return hasPassed(result) ? [] : tableRow([file ?? suite, `${index + 1} of ${attempts.length}`, commit, failed, text]);
+    return hasPassed(result)
+      ? []
+      : tableRow([file ?? suite, `${index + 1} of ${attempts.length}`, commit, failed, text]);
   });
 }
 
@@ -45,7 +47,10 @@ const all = suites.flatMap(({ files }) => files);
 const failures = all.flatMap(failureRows);
 const FAILURES_HEAD = ["| file or suite | run | commit | failed tests | reason |", "| --- | --- | --- | ---: | --- |"];
 
-writeFileSync(join(repository, PUBLISHED), all.flatMap((runs) => runs.map((run) => `${JSON.stringify(run)}\n`)).join(""));
+writeFileSync(
+  join(repository, PUBLISHED),
+  all.flatMap((runs) => runs.map((run) => `${JSON.stringify(run)}\n`)).join(""),
+);
 writeFileSync(
   join(repository, "docs/reports/release.md"),
   `# Results of the release suite

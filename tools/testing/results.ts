@@ -50,7 +50,11 @@ const TESTS_OF: Record<string, string[]> = {
 export function record(result: Omit<Result, "endedAt">, journal = JOURNAL): void {
   mkdirSync(dirname(journal), { recursive: true });
   const reason = result.reason && stripVTControlCharacters(result.reason).replaceAll(`${process.cwd()}/`, "");
-  const line = { ...result, reason: reason?.replace(/\s+/g, " ").slice(0, REASON_LENGTH), endedAt: new Date().toISOString() };
+  const line = {
+    ...result,
+    reason: reason?.replace(/\s+/g, " ").slice(0, REASON_LENGTH),
+    endedAt: new Date().toISOString(),
+  };
   // Starts a new line, in case the last one was cut off.
   appendFileSync(journal, `\n${JSON.stringify(line)}\n`);
 }
@@ -92,7 +96,10 @@ export function hasPassed({ passed, failed }: Result): boolean {
 }
 
 /** Whether only docs and other test files have changed since. */
-export function isCurrent(repository: string, { suite, commit, file }: Pick<Result, "suite" | "commit" | "file">): boolean {
+export function isCurrent(
+  repository: string,
+  { suite, commit, file }: Pick<Result, "suite" | "commit" | "file">,
+): boolean {
   const own = file ? [file] : (TESTS_OF[suite] ?? ["tests"]);
   return isSame(repository, [commit], PRODUCT_AND_HARNESS) && isSame(repository, [commit], [...own, ":(exclude)*.md"]);
 }

@@ -44,13 +44,7 @@ const addresses = ({ machines }: Site) => machines.map(({ address }) => address)
 const machineNames = ({ machines }: Site) => machines.map(({ name }) => name);
 
 /** A certificate's files on the host, and the flags that name them. */
-function served(
-  { pki }: Site,
-  issued: string,
-  [certificate, key, ca]: string[],
-  planes: string[],
-  auth?: unknown,
-) {
+function served({ pki }: Site, issued: string, [certificate, key, ca]: string[], planes: string[], auth?: unknown) {
   const flags = planes.map((plane) => ({
     [`${plane}cert-file`]: certificate,
     [`${plane}key-file`]: key,

@@ -13,7 +13,10 @@ function commit(...changed: string[]): string {
   execSync("git checkout -q . 2>&1 || true", { cwd });
   for (const file of changed) appendFileSync(join(cwd, file), "more\n");
   const git = "git -c user.name=test -c user.email=test@example.org -c commit.gpgsign=false";
-  return execSync(`git add ${changed.join(" ")}; ${git} commit -qm next; git rev-parse HEAD`, { cwd, encoding: "utf8" }).trim();
+  return execSync(`git add ${changed.join(" ")}; ${git} commit -qm next; git rev-parse HEAD`, {
+    cwd,
+    encoding: "utf8",
+  }).trim();
 }
 
 beforeAll(() => {

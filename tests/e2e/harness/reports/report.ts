@@ -22,14 +22,7 @@ export function printReport(): void {
   if (rows) process.stdout.write(`\n${markdown(rows)}\n`);
 }
 
-const HEADINGS = [
-  "case",
-  "operation",
-  "rolling restarts",
-  "pod restarts",
-  "acknowledged writes",
-  "failed writes",
-];
+const HEADINGS = ["case", "operation", "rolling restarts", "pod restarts", "acknowledged writes", "failed writes"];
 
 export function markdown(rows: ReportRow[]): string {
   const cells = rows.map((row) => [

@@ -120,10 +120,10 @@ describe("members that are down", () => {
   test("a member whose claim is being deleted keeps its pod", async () => {
     const scenario = await outOfMemory();
     const metadata = { name: "data-db-1", deletionTimestamp: "2030-01-01T00:00:00Z" };
-    scenario.world.guardPorts.set("PersistentVolumeClaim/data-db-1", { metadata, spec: {} });
+    scenario.world.surroundings.set("PersistentVolumeClaim/data-db-1", { metadata, spec: {} });
     await expect(scenario.once(plainSpec(3, LARGE))).rejects.toThrow("is being deleted");
     expect([scenario.invariants.evictions, serving(scenario)]).toEqual([["db-2", "db-0"], 2]);
-    scenario.world.guardPorts.clear();
+    scenario.world.surroundings.clear();
     await scenario.once(plainSpec(3, { ...LARGE, rollout: { replace: "db-1" } }));
     expect(serving(scenario)).toBe(3);
   });

@@ -31,7 +31,7 @@ async function forms(scenario, spec, members) {
 function seeded(scenario) {
   scenario.world.founding.withSeed();
   scenario.state.isReadable = true;
-  scenario.world.guardPorts.set("Service/db", { kind: "Service", metadata: { name: "db" } });
+  scenario.world.surroundings.set("Service/db", { kind: "Service", metadata: { name: "db" } });
   return scenario;
 }
 
@@ -58,7 +58,7 @@ describe("a first restore", () => {
   ])("with a wrong %s takes the correction after its trial was interrupted", async (name, specOf) => {
     const scenario = seeded(new Scenario(restoring({}, specOf)));
     const { world } = scenario;
-    world.guardPorts.set("StorageClass/absent", { kind: "StorageClass", metadata: { name: "absent" } });
+    world.surroundings.set("StorageClass/absent", { kind: "StorageClass", metadata: { name: "absent" } });
     await interruptTrial(scenario, restoring(FIRST_MISTAKES[name], specOf));
     expect((await forms(scenario, restoring({}, specOf), 3)).slice(0, 2)).toEqual([
       "create the cluster again, because it has never formed",

@@ -16,7 +16,7 @@ const claimUids = ({ world }) => [0, 1, 2].map((each) => world.volumes.object(`d
 async function failed(wrong, right = config()) {
   const scenario = new Scenario(right);
   scenario.world.founding.matters = true;
-  scenario.world.guardPorts.set("Service/db", { kind: "Service", metadata: { name: "db" } });
+  scenario.world.surroundings.set("Service/db", { kind: "Service", metadata: { name: "db" } });
   const error = await scenario.once(wrong).catch((thrown) => thrown);
   expect(error).toMatchObject({ message: expect.stringMatching(/./) });
   return Object.assign(scenario, { error });
@@ -83,7 +83,7 @@ test("the first preview names the StorageClass for snapshots also if the members
     metadata: { name: "data-db-0" },
     spec: { storageClassName: "static" },
   };
-  scenario.world.guardPorts.set("PersistentVolumeClaim/data-db-0", claim);
+  scenario.world.surroundings.set("PersistentVolumeClaim/data-db-0", claim);
   const { warnings } = await scenario.faults.run((ports) => previewOnly(ports, spec, scenario.state));
   expect(warnings.join(" ").match(/etcd:\S+class/g)).toEqual(["etcd:backup.volume.class"]);
 });

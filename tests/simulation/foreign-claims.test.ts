@@ -16,10 +16,10 @@ const warned = ({ preview }) => preview.warnings.join(" ").replace(/\s+/g, " ");
 
 function beside(left, className?) {
   const scenario = new Scenario(config());
-  const { founding, guardPorts, volumes } = scenario.world;
+  const { founding, surroundings, volumes } = scenario.world;
   founding.matters = true;
-  guardPorts.set("Service/db", { kind: "Service", metadata: { name: "db" } });
-  for (const name of ["standard", "fast"]) guardPorts.set(`StorageClass/${name}`, { metadata: { name } });
+  surroundings.set("Service/db", { kind: "Service", metadata: { name: "db" } });
+  for (const name of ["standard", "fast"]) surroundings.set(`StorageClass/${name}`, { metadata: { name } });
   for (const [ordinal, origin] of left.entries()) if (origin) volumes.leave(ordinal, origin, className);
   return scenario;
 }

@@ -37,7 +37,7 @@ test.each([
   ["another StorageClass and more members", 3, restarted(5, { storage: { class: "fast" } })],
 ])("%s right after a restart keeps every lease", async (_, replicas, spec) => {
   const scenario = await behindCache(tlsSpec(replicas));
-  scenario.world.guardPorts.set("StorageClass/fast", { kind: "StorageClass", metadata: { name: "fast" } });
+  scenario.world.surroundings.set("StorageClass/fast", { kind: "StorageClass", metadata: { name: "fast" } });
   await scenario.once(restarted(replicas));
   const { planned, recorded } = await scenario.once(spec);
   scenario.verify();

@@ -67,7 +67,7 @@ test.each([
 ])("TLS is %s, and the StorageClass changes: the preview asks members as they run now", async (_, before, after) => {
   const scenario = await Scenario.settled(before);
   const fast = { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name: "fast" } };
-  scenario.world.guardPorts.set("StorageClass/fast", fast);
+  scenario.world.surroundings.set("StorageClass/fast", fast);
   await scenario.until({ ...after, storage: { ...after.storage, className: "fast" } });
   expect(scenario.failures).toEqual([]);
   scenario.verify();

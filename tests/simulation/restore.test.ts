@@ -137,7 +137,7 @@ describe("nothing is stopped", () => {
     const spec = restoring(plainSpec());
     const scenario = new Scenario(spec);
     const metadata = { name: "data-db-1" };
-    scenario.world.guardPorts.set("PersistentVolumeClaim/data-db-1", { apiVersion: "v1", kind: "", metadata });
+    scenario.world.surroundings.set("PersistentVolumeClaim/data-db-1", { apiVersion: "v1", kind: "", metadata });
     await expect(previewOf(scenario, spec, undefined)).rejects.toThrow(
       /etcd:backup.restore.snapshot.*volumes of an earlier cluster.*delete pvc data-db-1/,
     );

@@ -73,7 +73,7 @@ test.each([...OTHERS, ["a restore", tls(), tls({ backup })]])("%s goes as planne
 test("a new cluster from a snapshot uses the Services", async () => {
   const spec = plainSpec(3, { service, backup });
   const scenario = new Scenario(spec);
-  scenario.world.guardPorts.set("PersistentVolumeClaim/db-backups", { metadata: { name: "db-backups" }, spec: {} });
+  scenario.world.surroundings.set("PersistentVolumeClaim/db-backups", { metadata: { name: "db-backups" }, spec: {} });
   await asPlanned(scenario, spec);
 });
 

@@ -13,7 +13,7 @@ const inClass = (spec: EtcdSpec, className: string, more: Partial<EtcdSpec["stor
 async function settled(spec: EtcdSpec): Promise<Scenario> {
   const scenario = await Scenario.settled(spec);
   for (const name of ["standard", "fast", "faster"])
-    scenario.world.guardPorts.set(`StorageClass/${name}`, {
+    scenario.world.surroundings.set(`StorageClass/${name}`, {
       apiVersion: "storage.k8s.io/v1",
       kind: "StorageClass",
       metadata: { name },

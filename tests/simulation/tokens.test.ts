@@ -76,7 +76,7 @@ test.each([
   const { base, change, password, cause = "any user or role", who = ALL, restarts = 1 } = row;
   const story = await PasswordStory.begin(base);
   const stalePods = watchTokens(story);
-  story.world.guardPorts.set("StorageClass/fast", { kind: "StorageClass", metadata: { name: "fast" } });
+  story.world.surroundings.set("StorageClass/fast", { kind: "StorageClass", metadata: { name: "fast" } });
   if (password) story.putPassword(password, "second");
   const result = await update(story, change);
   for (const run of [result.preview, result])

@@ -64,7 +64,7 @@ export class Operator {
     this.world.data.matters = true;
     this.putUser("root", "root", "secret");
     for (const name of ["standard", "fast"])
-      this.world.guardPorts.set(`StorageClass/${name}`, { apiVersion: "", kind: "StorageClass", metadata: { name } });
+      this.world.surroundings.set(`StorageClass/${name}`, { apiVersion: "", kind: "StorageClass", metadata: { name } });
     await this.succeeds();
   }
 
@@ -79,7 +79,7 @@ export class Operator {
 
   /** Its Services and volumes stay. */
   deleteWorkload(): void {
-    this.world.guardPorts.set("Service/db", { apiVersion: "v1", kind: "Service", metadata: { name: "db" } });
+    this.world.surroundings.set("Service/db", { apiVersion: "v1", kind: "Service", metadata: { name: "db" } });
     this.world.workload = undefined;
     this.wait();
   }

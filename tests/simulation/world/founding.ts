@@ -68,7 +68,7 @@ export class Founding {
 
   classes(): KubeObject[] {
     const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
-    const given = [...this.world.guardPorts].filter(([key]) => key.startsWith("StorageClass/"));
+    const given = [...this.world.surroundings].filter(([key]) => key.startsWith("StorageClass/"));
     const standard = {
       apiVersion: "storage.k8s.io/v1",
       kind: "StorageClass",

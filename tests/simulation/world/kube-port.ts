@@ -141,20 +141,21 @@ export class SimulatedKube implements KubePort {
     if (kind === "Node") return this.world.room.node();
     if (kind === "Lease") return this.world.lease;
     if (kind === "Job") return this.world.jobs.get(name);
-    if (kind === "CronJob" || kind === "StorageClass") return this.world.guardPorts.get(`${kind}/${name}`);
+    if (kind === "CronJob" || kind === "StorageClass") return this.world.surroundings.get(`${kind}/${name}`);
     if (["Service", "PodDisruptionBudget", "NetworkPolicy"].includes(kind)) {
-      const { guardPorts, people } = this.world;
+      const { surroundings, people } = this.world;
       const areMade =
         workload ||
         (this.world.data.update && !this.world.hadWorkload) ||
-        guardPorts.has(`Service/${this.world.spec.name}`);
+        surroundings.has(`Service/${this.world.spec.name}`);
       const isThere = areMade && !people.deletedSurroundings.has(`${kind}/${name}`);
       return (
-        guardPorts.get(`${kind}/${name}`) ??
+        surroundings.get(`${kind}/${name}`) ??
         (isThere ? { apiVersion: _apiVersion, kind, metadata: { name } } : undefined)
       );
     }
-    if (kind === "PersistentVolumeClaim") return this.world.guardPorts.get(`${kind}/${name}`) ?? this.claim(kind, name);
+    if (kind === "PersistentVolumeClaim")
+      return this.world.surroundings.get(`${kind}/${name}`) ?? this.claim(kind, name);
     if (["Deployment", "StatefulSet", "DaemonSet"].includes(kind) && ![this.world.spec.name, OLD].includes(name))
       return this.world.clients.find(kind, name)?.object();
     if (kind === workload?.object.kind) return workload.object;

@@ -47,7 +47,7 @@ export class MigratingStack extends Scenario {
     const annotations = { [PEER_SCHEME]: spec.tls ? "https" : "http" };
     for (const name of claimNames(spec)) {
       const claim = this.world.volumes.object(name)!;
-      this.world.guardPorts.set(`${claim.kind}/${name}`, { ...claim, metadata: { name, annotations } });
+      this.world.surroundings.set(`${claim.kind}/${name}`, { ...claim, metadata: { name, annotations } });
     }
     this.deleteWorkload();
     // The next update creates the Services before it asks for them.

@@ -79,7 +79,7 @@ export class World {
   /** cert-manager's CertificateRequests, as far as a test has put any here. */
   readonly requests: KubeObject[] = [];
   /** Services, PersistentVolumeClaims, CronJobs and StorageClasses, as far as a test has put any here, such as `Service/db`. */
-  readonly guardPorts = new Map<string, KubeObject>();
+  readonly surroundings = new Map<string, KubeObject>();
   /** Events of the workload. */
   readonly events: WorkloadEvent[] = [];
   /** Pods that are no members. */

@@ -90,8 +90,8 @@ test("a refresh removes Rollout from the state only if nothing of the cluster ex
     expect(await rollout.read("data/db", props)).toEqual({ id: "data/db", props: toWire(props) });
     world.workload = undefined;
     const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data-db-1" } };
-    world.guardPorts.set("PersistentVolumeClaim/data-db-1", claim);
+    world.surroundings.set("PersistentVolumeClaim/data-db-1", claim);
     expect(await rollout.read("data/db", props)).toEqual({ id: "data/db", props: toWire(props) });
-    world.guardPorts.clear();
+    world.surroundings.clear();
     expect(await rollout.read("data/db", props)).toEqual({ id: "", props: {} });
   }));

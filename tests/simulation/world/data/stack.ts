@@ -160,7 +160,7 @@ export class Stack {
   deleteWorkload(): void {
     this.story.push("the workload is deleted");
     const name = clientServiceName(this.world.spec);
-    this.world.guardPorts.set(`Service/${name}`, { apiVersion: "v1", kind: "Service", metadata: { name } });
+    this.world.surroundings.set(`Service/${name}`, { apiVersion: "v1", kind: "Service", metadata: { name } });
     this.world.workload = undefined;
     this.wait();
   }

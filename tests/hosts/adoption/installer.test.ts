@@ -70,11 +70,13 @@ describeWithMachines("after an adoption", () => {
       await operator.pasteBlock();
       const output = await upWithLocks(story, cluster.files);
       expect(output).toContain("stops serving metrics at http://0.0.0.0:2381");
-      const [peerCert, peerKey] = ["crt", "key"].map((type) => machine.inside(`cat /etc/etcd/tls/peer/tls.${type}`));
-      expect(await askPeerPort(machine.address, peerCert, peerKey)).toContain("peerURLs");
-      await expect(
-        askPeerPort(machine.address, cluster.pki.read("app"), cluster.pki.read("app-key")),
-      ).rejects.toThrow();
+      // etcd also compares a peer's address with its certificate, so this one names the address of the tests.
+      const [, memberName] = /--peer-cert-allowed-hostname=(\S+)/.exec(machine.inside(`cat ${UNIT}`))!;
+      cluster.pki.issue("member", { by: "peer-ca", names: [memberName, "10.213.0.1"] });
+      const askAs = (name: string) =>
+        askPeerPort(machine.address, cluster.pki.read(name), cluster.pki.read(`${name}-key`));
+      expect(await askAs("member")).toContain("peerURLs");
+      await expect(askAs("app")).rejects.toThrow();
       expect(machine.inside("/usr/local/bin/etcdctl get order")).toBe("order\npaid\n");
       await cluster.expectRefused(undefined);
       expect(machine.inside("systemctl show etcd --value --property=Nice,RequiresMountsFor")).toMatch(

@@ -1,13 +1,13 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { assertTrueLabels } from "../../../tools/version-labels";
+import { demandTrueLabels } from "../../../tools/version-labels";
 
 const root = join(__dirname, "../../..");
 const code = 'console.log(JSON.stringify((await import("./tools/go-tool-list.ts")).goTools))';
 const tools = JSON.parse(execFileSync(process.execPath, ["--input-type=module", "-e", code], { cwd: root }).toString());
 const labelled = tools.filter(({ variables }) => variables);
-const check = (tool) => assertTrueLabels(tool, join(root, "tools", "modules", tool.module ?? tool.name));
+const check = (tool) => demandTrueLabels(tool, join(root, "tools", "modules", tool.module ?? tool.name));
 const pulumi = tools.find(({ name }) => name === "pulumi");
 
 test("every tool reports the version of its source, or one that is declared", () => {

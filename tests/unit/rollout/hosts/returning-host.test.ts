@@ -30,7 +30,7 @@ describe.each([0, 2])("the host db-%i is refused until it is cleaned up, if it h
     ["the removal of TLS", { ca: "a" }, {}],
   ])("%s", async (_, from, to) => {
     const scenario = await afterAbsence(ordinal, from, to);
-    await expect(scenario.preview(to)).rejects.toThrow(`etcd:hosts[db-${ordinal}]: still has the files of a former`);
+    await expect(scenario.preview(to)).rejects.toThrow(`etcd:hosts[db-${ordinal}]: still has the files of a previous`);
     scenario.world.machines[ordinal].reimage();
     // The invariants have objected to the files on the dead machine.
     scenario.invariants.broken.length = 0;

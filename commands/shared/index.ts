@@ -14,6 +14,14 @@ export interface Streams {
   error(text: string): void;
 }
 
+/** Keeps a command running when the reader of its output has gone, as in `| head`. An update must not end halfway for that. */
+export function ignoreClosedPipes(): void {
+  for (const stream of [process.stdout, process.stderr])
+    stream.on("error", (error: NodeJS.ErrnoException) => {
+      if (error.code !== "EPIPE") throw error;
+    });
+}
+
 export const STANDARD_STREAMS: Streams = {
   out: (text) => void process.stdout.write(text),
   error: (text) => void process.stderr.write(text),

@@ -1,7 +1,9 @@
 #!/usr/bin/env node
 import { text } from "node:stream/consumers";
-import { STANDARD_STREAMS } from "../shared";
+import { ignoreClosedPipes, STANDARD_STREAMS } from "../shared";
 import { run } from "./command";
+
+ignoreClosedPipes();
 
 const streams = {
   input: () => (process.stdin.isTTY ? undefined : text(process.stdin)),

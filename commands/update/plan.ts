@@ -22,6 +22,7 @@ import {
   issuerWarnings,
   joinHalves,
   type KubeCluster,
+  overriding,
   ownIssuerProblems,
   planAccounts,
   printWarnings,
@@ -126,7 +127,15 @@ async function showUsers(
   const last = { spec: record.finished, secrets: record.passwords };
   const found = await planAccounts(ports, spec, last).catch(tolerate("no-answer"));
   if (!found) ports.report.plan([UNKNOWN_USER_STEPS]);
-  return !found || (await reportUsers(cluster, found, { previous: last.spec, whole, isPreview: true })).length > 0;
+  const listing = new Cluster({ ...ports, report: underHeading(ports.report, "Steps for users:") }, spec);
+  return !found || (await reportUsers(listing, found, { previous: last.spec, whole, isPreview: true })).length > 0;
+}
+
+/** Pulumi shows these lines below their resource. Without a heading, they would look like finished steps. */
+function underHeading(report: UpdatePorts["report"], heading: string): UpdatePorts["report"] {
+  return overriding(report, {
+    plan: (lines, steps) => report.plan(lines.length > 0 ? [heading, ...lines.map((line) => `  ${line}`)] : [], steps),
+  });
 }
 
 /** How a cluster differs from its unchanged config. */

@@ -32,7 +32,8 @@ export async function update(
   report.plan([`etcd cluster ${spec.namespace}/${spec.name} at ${operator.server}`]);
   for (const warning of warnings) report.warn(describeProblem(warning));
   const other = await runningUpdate(ports, spec);
-  if (other !== undefined) report.warn(`another update is running (${other}), so this plan may be out of date`);
+  if (other !== undefined)
+    report.warn(`another update is running (${other}), or has just been killed, so this plan may be out of date`);
   const isBehind = found.rewrite !== undefined || found.unapplied.length > 0 || isUnfinished(found);
   if (isBehind) report.plan(catchUpLines(found));
   if (isBehind && options.isPreview) return true;
@@ -41,6 +42,7 @@ export async function update(
   const plan = await showPlan(forEngine(viewOf(ports), spec, reading), spec, start);
   if (plan.hasWork && !options.isPreview) {
     const wasAsked = await operator.confirm();
+    report.plan(["Updating:"]);
     await withPipeline(ports, operator, spec, start, async (guarded, pipeline) => {
       const clock = overriding(guarded.clock, { paused: () => pipeline.pausedMs });
       await carryOut(
@@ -65,11 +67,11 @@ function isUnfinished({ lock, record }: Start): boolean {
 function catchUpLines(start: Start): string[] {
   const { rewrite, unapplied } = start;
   return [
-    "Plan: make the lock file and the cluster agree; no member restarts",
+    "Plan: first make the lock file and the cluster agree",
     ...(rewrite ? [`  ${rewrite}`] : []),
     ...(unapplied.length > 0 ? [`  apply ${unapplied.join(", ")}`] : []),
     ...(isUnfinished(start) ? ["  delete the objects that have left the lock file, if there are any"] : []),
-    "  the remaining steps are planned afterwards",
+    "  then plan the rest of the update, which may restart members",
   ];
 }
 

@@ -1,5 +1,6 @@
 import "./world/quick";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { reworded } from "../../commands/update/wording";
 import { parseSpec } from "../../config";
 import { readLock } from "../../construct/lock-file";
 import { renderLocked } from "../../construct/locked-cluster";
@@ -242,9 +243,21 @@ test.each([
   expect([readFileSync(story.lock, "utf8"), story.world.configMaps]).toEqual(before);
 });
 
+test("the steps for users are listed in the plan, apart from the progress", async () => {
+  const story = await running(own(1));
+  const data = { username: btoa("root"), password: btoa("hush") };
+  story.world.secrets.set("admin", { kind: "Secret", type: "kubernetes.io/basic-auth", metadata: {}, data });
+  await story.update({ ...own(1), auth: { enabled: true, secretName: "admin" } });
+  const [plan] = story.lines.join("\n").split("\nUpdating:");
+  expect(plan).toMatch(/^Steps for users:(\n {2}.*)*\n {2}users: turn authentication on/m);
+  expect(story.lines).toContain("Updating:");
+});
+
 test("a CA rotation can be paused", async () => {
   const story = await running(own(1));
   await story.finish(own(2, { pauseCAChange: true }));
+  await story.update(own(2, { pauseCAChange: true }), { isPreview: true });
+  expect(reworded(story.lines.join("\n"), "")).toContain("has loaded ca.crt of the ConfigMap in trustBundleName");
   expect([...story.kept.keys()]).toEqual(expect.arrayContaining(["Issuer db-issuer-ca-1", "Issuer db-issuer-ca-2"]));
   await story.finish(own(2));
   expect([...story.kept.keys()]).not.toContain("Issuer db-issuer-ca-1");

@@ -45,6 +45,16 @@ test("the description of a change stays text in the apply command", async () => 
   await expect(new ApplyCommand("exit 3").run("")).rejects.toThrow("exit code 3");
 });
 
+test.each(["synth", "timeline", "update"])(
+  "%s ends normally if nobody reads its output",
+  (name) => {
+    const command = `sleep 1; "${process.execPath}" dist/commands/${name}/cli.js --help; echo "exit $?" >&2`;
+    const options = { cwd: repository, encoding: "utf8" };
+    expect(execFileSync("sh", ["-c", `{ { ${command}; } | true; } 2>&1`], options)).toBe("exit 0\n");
+  },
+  60_000,
+);
+
 test("the command does not load Pulumi", () => {
   const script =
     'require("./dist/commands/update/command"); console.log(Object.keys(require.cache).filter((file) => file.includes("@pulumi")).length)';

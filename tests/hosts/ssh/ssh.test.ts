@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -8,7 +9,7 @@ import type { HostAccess } from "../../../config/types";
 import { HostError } from "../../../rollout/adapters/hosts/host-error";
 import { Ssh } from "../../../rollout/adapters/hosts/ssh";
 import { eventually } from "../../integration/adapters/etcd/etcd-process";
-import { describeWithHosts, TestHost } from "./test-host";
+import { describeWithHosts, findSshProgram, keyPair, TestHost } from "./test-host";
 
 jest.setTimeout(30_000);
 
@@ -146,6 +147,31 @@ describeWithHosts("SSH to a real sshd", () => {
       expect(error.message).toContain("set ssh.privateKeyFile, or start an agent (SSH_AUTH_SOCK)");
     } finally {
       if (socket !== undefined) process.env.SSH_AUTH_SOCK = socket;
+    }
+  });
+
+  test("an agent with seven keys is a refused login, and the advised key file works", async () => {
+    const socket = join(host.folder, "agent");
+    const [, pid] = /SSH_AGENT_PID=(\d+)/.exec(
+      String(execFileSync(findSshProgram("ssh-agent"), ["-s", "-a", socket])),
+    )!;
+    const previous = process.env.SSH_AUTH_SOCK;
+    process.env.SSH_AUTH_SOCK = socket;
+    try {
+      const add = (file: string, input?: string) =>
+        execFileSync(findSshProgram("ssh-add"), ["-q", file], { input, env: { SSH_AUTH_SOCK: socket } });
+      for (let count = 0; count < 6; count++) add("-", keyPair("ed25519").private);
+      add(host.clientKeyFile);
+      const error = await failure(ssh({}, ["privateKeyFile"]).run("true\n"));
+      expect(error).toMatchObject({
+        reason: "Authentication",
+        message: expect.stringContaining("Set ssh.privateKeyFile"),
+      });
+      expect(await ssh().run("echo in\n")).toBe("in\n");
+    } finally {
+      process.kill(Number(pid));
+      if (previous === undefined) delete process.env.SSH_AUTH_SOCK;
+      else process.env.SSH_AUTH_SOCK = previous;
     }
   });
 

@@ -27,7 +27,13 @@ async function repairs(operator: Operator, edit: Edit = CORRECTED) {
   const data = () => raft.members.map(({ ordinal }) => volumes.dataOn(ordinal));
   const before = data();
   const result = await operator.succeeds(edit);
-  expect([result.recorded, data()]).toEqual([result.planned, before]);
+  // The oldest pod takes over the leadership, and the preview cannot know which of those that restart together that is.
+  const repaired = repairsIn(result.planned);
+  const masked = (steps: string[]) =>
+    steps.map((step) =>
+      step.replace(/(?<=move leadership from \S+ to )\S+/, (to) => (repaired.includes(to) ? "a repaired member" : to)),
+    );
+  expect([masked(result.recorded), data()]).toEqual([masked(result.planned), before]);
   await operator.verify();
   expect(JSON.stringify(operator.world.configMaps.get(ledgerName(operator.spec)) ?? "")).not.toContain("cutOff");
   return result;

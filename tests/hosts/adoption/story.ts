@@ -91,7 +91,8 @@ async function addTls(story: Story): Promise<Files> {
   const tls = `delete args.adopt; args.tls = { ca: {}, client: { alsoPlaintext: true } }; ${CLIENTS}`;
   await upWithLocks(story, undefined, tls);
   const files = await story.operator.clientFiles("orders");
-  await story.cluster.expectServing(files);
+  await upWithLocks(story, files, "delete args.tls.client");
+  await story.cluster.expectRefused(undefined);
   return files;
 }
 

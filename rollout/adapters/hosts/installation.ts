@@ -131,8 +131,12 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
     const member = await host.foreignMember();
     if (!member) return { isOwn: false, other: otherProgram(await host.ssh.run(runningScript(this.#spec.service))) };
     const lacksBinary = !hasBinary && !this.#upload;
-    const [hasTwoCas, refusesUpdates] = await Promise.all([member.hasTwoCas(), member.refusesUpdates()]);
-    return { isOwn: false, etcd: member.etcd, lacksBinary, hasTwoCas, refusesUpdates };
+    const [hasTwoCas, refusesUpdates, access] = await Promise.all([
+      member.hasTwoCas(),
+      member.refusesUpdates(),
+      member.access(this.#spec),
+    ]);
+    return { isOwn: false, etcd: member.etcd, lacksBinary, hasTwoCas, refusesUpdates, access };
   }
 
   async formerCertificates(): Promise<FormerCertificate[]> {

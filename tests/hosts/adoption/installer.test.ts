@@ -60,6 +60,24 @@ describeWithMachines("after an adoption", () => {
   );
 
   test(
+    "a member that cannot start on its new unit stops the adoption, and the corrected program finishes it",
+    withLayout(LAYOUTS["Percona's guide"]!, async (story) => {
+      const { cluster, operator } = story;
+      await operator.pasteBlock();
+      operator.edits = 'args.extraArgs = { "log-outputs": "/missing/etcd.log" };';
+      expect(await operator.pulumi(["up", "--yes", "--skip-preview"], true)).toContain("cannot start");
+      expect(
+        await cluster
+          .etcdctl(1, undefined, "put", "other", "key")
+          .catch(() => cluster.etcdctl(0, undefined, "put", "other", "key")),
+      ).toBe("OK\n");
+      await operator.up("delete args.extraArgs");
+      await cluster.expectServing(undefined);
+      await operator.expectNoChanges();
+    }),
+  );
+
+  test(
     "a layout of no installer keeps its settings, its local plaintext, and the CAs of its ports apart",
     withLayout(TUTORIAL, async (story) => {
       const { cluster, operator } = story;
@@ -67,7 +85,8 @@ describeWithMachines("after an adoption", () => {
       expect(await operator.refusal()).toContain("to the file of --trusted-ca-file, and restart one member");
       for (const each of cluster.machines)
         each.inside("cat /opt/pki/peer-ca.pem >>/opt/pki/ca.pem; systemctl restart etcd");
-      await operator.pasteBlock();
+      for (const each of cluster.machines) each.inside("chmod 700 /srv");
+      expect(await operator.pasteBlock()).toContain('user: "root"');
       const output = await upWithLocks(story, cluster.files);
       expect(output).toContain("stops serving metrics at http://0.0.0.0:2381");
       // etcd also compares a peer's address with its certificate, so this one names the address of the tests.

@@ -14,6 +14,14 @@ export interface Candidate {
   hasTwoCas?: boolean | undefined;
   /** Whether the member's client port accepts neither of its own certificates, which are what an update would present. */
   refusesUpdates?: boolean | undefined;
+  access?: UserAccess | undefined;
+}
+
+/** What would keep the spec's user from running the member. */
+export interface UserAccess {
+  /** A parent of the data directory, the binary or a parent of it, that belongs to another user and is closed to others. */
+  closedPath: string | undefined;
+  lacksGroup: boolean;
 }
 
 export function hostOfCandidate({ spec, ordinal }: Candidate): HostSpec {

@@ -33,12 +33,14 @@ import { handshake, tryGet } from "../../etcd";
 import { ANY_FOREIGN, SECTION, sectionsOf } from "../scripts";
 import type { Ssh } from "../ssh";
 import { nameIn } from "../verified-name";
+import type { UserAccess } from "./candidate";
 import { withConfigFile } from "./config-file";
 import { listingOf } from "./former-certificates";
 import { type RunningEtcd, readRunning, runningScript } from "./running";
 import { caFiles, clientAuthOf, type LeafPaths, leafOfRunning, stageOfRunning, tlsOfRunning } from "./tls";
 import { adoptedDropIn } from "./unit-settings";
 import { clientPlace, httpPlace } from "./urls";
+import { accessScript, readAccess } from "./user";
 
 const TIMEOUT_MS = 5000;
 
@@ -107,6 +109,10 @@ export class ForeignMember {
     const [client = "", peer = ""] = caFiles(this.etcd).map((path) => files[path]);
     const isOther = certificatesOf(peer).length > 0 && certificatesBeyond(client, peer).length > 0;
     return isOther && stageOfRunning(this.etcd, this.address).peer === "tls";
+  }
+
+  async access(hosts: HostsSpec): Promise<UserAccess> {
+    return readAccess(hosts, await this.ssh.run(accessScript(hosts, this.etcd)));
   }
 
   /**

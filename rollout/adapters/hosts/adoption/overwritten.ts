@@ -34,7 +34,7 @@ export async function overwrittenPod(
     terminating: false,
     annotations: { ...own.template, [TEMPLATE_HASH]: FOREIGN_TEMPLATE },
     stranded: "overwritten",
-    trouble: "somebody has replaced its unit with one that does not fit the cluster's TLS",
+    trouble: `somebody has replaced its unit with one that ${pod ? "does not fit the cluster's TLS" : "does not start etcd"}`,
   };
 }
 

@@ -5,12 +5,24 @@ import { lostFlags, lostVariables } from "./lost-settings";
 import { tlsProblems } from "./tls-problems";
 import { unitProblems } from "./unit-settings";
 import { clientUrls, hostOf, isLoopback, urlsOf } from "./urls";
+import { userProblems } from "./user";
 
 /** Why a running member cannot be adopted as the spec describes it. */
 export function problemsOf(member: Candidate): TakeoverProblem[] {
   const impossible = impossibleFlags(member);
   if (impossible.length > 0) return impossible;
-  const checks = [identity, program, ports, httpPort, addresses, tlsProblems, lostFlags, lostVariables, unitProblems];
+  const checks = [
+    identity,
+    program,
+    ports,
+    httpPort,
+    addresses,
+    tlsProblems,
+    lostFlags,
+    lostVariables,
+    unitProblems,
+    userProblems,
+  ];
   return checks.flatMap((check) => [...check(member)]);
 }
 
@@ -155,7 +167,10 @@ export function listenerWarnings(member: Candidate): string[] {
   );
   const found = clientUrls(etcd).map(hostOf);
   const isNew = !isLoopback(listenAddress) && !found.some((host) => host === listenAddress || ALL.includes(host));
+  const peers = urlsOf(etcd, "listen-peer-urls").map(hostOf);
+  const opensPeerPort = ALL.includes(listenAddress) && !peers.some((host) => ALL.includes(host));
   return [
+    ...(opensPeerPort ? [`begins to listen for peers on all addresses, because both ports use listenAddress`] : []),
     ...metrics.map(
       ({ origin }) =>
         `stops serving metrics at ${origin}. Scrape /metrics on the client port, or ${kept[0]} from the host itself`,

@@ -44,9 +44,12 @@ export function runningScript(service: string): string {
   ];
   return shellScript([
     `ask() { systemctl show ${unit} --property="$1" | sed -n "s/^$1=//p"; }`,
-    `for _ in $(seq ${RESTART_PAUSE_SECONDS}); do [ "$(ask SubState)" = auto-restart ] || break; sleep 1; done`,
-    "main=$(ask MainPID)",
     "path=$(ask FragmentPath)",
+    // A member of ours that keeps failing must not slow down the update that repairs it.
+    'if ! grep -qs PULUMI_ETCD_TEMPLATE_HASH "$path"; then',
+    `  for _ in $(seq ${RESTART_PAUSE_SECONDS}); do [ "$(ask SubState)" = auto-restart ] || break; sleep 1; done`,
+    "fi",
+    "main=$(ask MainPID)",
     'children() { for each; do cat "/proc/$each"/task/*/children 2>/dev/null || true; done; }',
     "pid=$main found=",
     "for each in $main $(children $main) $(children $(children $main)); do",

@@ -8,7 +8,8 @@ import { requiredNames, tlsWarnings } from "./tls-problems";
 import { replacedDropIns, unitChanges } from "./unit-settings";
 
 /** What runs on a host. `etcd`: a member that somebody else set up. */
-export interface Found extends Partial<Pick<Candidate, "etcd" | "lacksBinary" | "hasTwoCas" | "refusesUpdates">> {
+export interface Found
+  extends Partial<Pick<Candidate, "etcd" | "lacksBinary" | "hasTwoCas" | "refusesUpdates" | "access">> {
   /** What the service runs instead of etcd. */
   other?: string | undefined;
   /** Whether this program has installed a member. An interrupted adoption leaves a mix of both kinds of hosts. */
@@ -86,9 +87,13 @@ function unitNotes(member: Candidate): string[] {
 function unitWarnings(member: Candidate): string[] {
   const { lost } = unitChanges(member);
   const fix = `\`systemctl edit ${member.spec.hosts!.service}\``;
-  return lost.length > 0
-    ? [`loses these settings of its unit: ${lost.join("; ")}. If you need one, add it afterwards with ${fix}`]
-    : [];
+  const [wanted, found] = [member.spec.hosts!.user, member.etcd.user];
+  return [
+    ...(wanted === found ? [] : [`will run as ${wanted} instead of ${found}. To prevent that, set user to ${found}`]),
+    ...(lost.length > 0
+      ? [`loses these settings of its unit: ${lost.join("; ")}. If you need one, add it afterwards with ${fix}`]
+      : []),
+  ];
 }
 
 /** One line for each flag that changes. */

@@ -13,11 +13,12 @@ interface Setting {
 }
 
 /** Settings that the adoption reads from the process instead, or that only describe the service. */
-const READ = /^(Description|Documentation|Type|NotifyAccess|ExecStart|Environment|EnvironmentFile|PassEnvironment)$/;
+const READ =
+  /^(Description|Documentation|Type|NotifyAccess|User|ExecStart|Environment|EnvironmentFile|PassEnvironment)$/;
 
 /** Settings that the new unit file determines, and settings that would run or need files from the old installation. */
 const NOT_KEPT =
-  /^(Restart|RestartSec|User|Group|DynamicUser|Timeout(Start|Stop)?Sec|StartLimit\w+|(Working|Root)Directory|Standard(Output|Error)|SyslogIdentifier|KillMode|PermissionsStartOnly|PIDFile|Exec\w+|Condition\w+|Assert\w+)$/;
+  /^(Restart|RestartSec|Group|DynamicUser|Timeout(Start|Stop)?Sec|StartLimit\w+|(Working|Root)Directory|Standard(Output|Error)|SyslogIdentifier|KillMode|PermissionsStartOnly|PIDFile|Exec\w+|Condition\w+|Assert\w+)$/;
 
 /** Settings that are not carried over, but that the new unit file has anyway. */
 const SAME = ["Restart=on-failure", "RestartSec=5", "RestartSec=5s", "WantedBy=multi-user.target"];
@@ -57,7 +58,7 @@ function lineOf({ name, value }: Setting): string {
 /** The settings that move to a drop-in, and the settings that the member loses. */
 export function unitChanges({ spec, etcd }: Candidate): { kept: string[]; lost: string[] } {
   const all = replacedSettings(etcd);
-  const same = [...SAME, ...["User", "Group"].map((name) => `${name}=${spec.hosts!.user}`)];
+  const same = [...SAME, ...[spec.hosts!.user, etcd.user].map((user) => `Group=${user}`)];
   const lost = all.filter((setting) => !isKept(setting)).map(lineOf);
   return { kept: all.filter(isKept).map(lineOf), lost: lost.filter((line) => !same.includes(line)) };
 }

@@ -1,6 +1,7 @@
 import { parseHosts } from "../../../../config";
 import { readRunning, takeoverOf } from "../../../../rollout/adapters/hosts/adoption";
 import { withConfigFile } from "../../../../rollout/adapters/hosts/adoption/config-file";
+import { readAccess } from "../../../../rollout/adapters/hosts/adoption/user";
 import { handMadeUnit } from "../hand-made";
 
 const machine = (name: string, address: string) => ({ name, address, inside: () => "" });
@@ -16,6 +17,7 @@ interface Setup {
   dropInPath?: string;
   version?: string;
   program?: string;
+  user?: string;
 }
 
 /** What the script prints on a host with the usual service file. */
@@ -32,7 +34,7 @@ function printed(
     path: "/etc/systemd/system/etcd.service",
     unit,
     version: `etcd Version: ${more.version ?? "3.7.5"}\nGit SHA: 0`,
-    user: "root",
+    user: more.user ?? "etcd",
     folder: "/",
     cpus: "4",
     ...(dropIns && { [`drop-in ${more.dropInPath ?? "/etc/systemd/system/etcd.service.d/override.conf"}`]: dropIns }),
@@ -153,7 +155,7 @@ test.each<[string, Record<string, unknown>, Setup, string]>([
   [
     "another user for a member that reads files of its own",
     { extraArgs: { "client-crl-file": "/etc/etcd/crl" } },
-    { arguments: ["--client-crl-file=/etc/etcd/crl"] },
+    { arguments: ["--client-crl-file=/etc/etcd/crl"], user: "root" },
     "etcd:user: controller-0 runs as root",
   ],
   ["a common name that would become the user", {}, { arguments: ["--client-cert-auth=false"] }, "Set it to verify"],
@@ -301,5 +303,28 @@ describe("a config file", () => {
     const { spec } = parseHosts({ hosts: [{ name: host.name, address: host.address }] });
     const { problems } = takeoverOf(spec, [{ etcd: withConfigFile(running, text), isOwn: false }]);
     expect(problems.map(({ fix }) => fix)).toEqual(["Restore the file with which etcd was started"]);
+  });
+});
+
+describe("a member that runs as another user", () => {
+  const { spec } = parseHosts({ hosts: [{ name: host.name, address: host.address }] }, []);
+  const adopt = (closed: string, group = "") => {
+    const etcd = readRunning(printed(handMadeUnit([host], host), { user: "kv" }));
+    const output = `pulumi-etcd-section closed\n${closed}\npulumi-etcd-section group\n${group}\n`;
+    return takeoverOf(spec, [{ etcd, isOwn: false, access: readAccess(spec.hosts!, output) }]);
+  };
+
+  test.each(["", "etcd /var/lib"])("gets the user of the config, with a warning: %j", (closed) => {
+    const warnings = [expect.stringContaining("will run as etcd instead of kv. To prevent that, set user to kv")];
+    expect(adopt(closed)).toMatchObject({ problems: [], warnings });
+  });
+
+  test("keeps its user if no other can reach its data", () => {
+    const rule = expect.stringContaining("no access to /srv/key value");
+    expect(adopt("kv /srv/key value").problems).toMatchObject([{ rule, edits: [[["user"], "kv"]] }]);
+  });
+
+  test("is refused if the new user has no group", () => {
+    expect(adopt("", "missing").problems).toMatchObject([{ fix: "Run `groupadd --system etcd` on every host" }]);
   });
 });

@@ -101,7 +101,7 @@ describeWithMachines("after an adoption", () => {
       expect(machine.inside("systemctl show etcd --value --property=Nice,RequiresMountsFor")).toMatch(
         /^-3\n.*\/srv\/default.etcd/,
       );
-      await operator.expectNoChanges();
+      await operator.pulumi(["preview", "--expect-no-changes"]);
     }),
   );
 });

@@ -58,7 +58,7 @@ function isForHosts(args) {
 }
 
 /** Hosts share these keys with Kubernetes, and refuse every value. */
-const NOT_ON_HOSTS = /^tls\.certificates\[\]\.(issuerRef\.|privateKey\.rotationPolicy)/;
+const NOT_ON_HOSTS = /^tls\.(certificates|clients)\[\]\.(issuerRef\.|privateKey\.rotationPolicy)/;
 
 describe.each([
   [

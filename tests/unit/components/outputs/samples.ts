@@ -69,6 +69,7 @@ export const HOSTS = [
     tls: { ca: {}, certificates: [{ alias: "server", emailAddresses: [] }] },
   },
   { rollout: timeouts, maintenance, tls: { ca: {}, rotate: "1", pauseCAChange: false, trustedCAs: [{ pem: CA_B }] } },
+  { tls: { ca: {}, client: { plaintextOnLoopback: true } } },
   { rollout: { replace: host.name, recover: host.name } },
   { backup: { schedule: "@daily", directory: "/mnt", before: true, restore: { snapshot: "a.db", discard: true } } },
 ].map((args) => JSON.parse(JSON.stringify({ hosts: [host], ...args })));

@@ -86,13 +86,16 @@ async function apiserver(): Promise<Tally> {
   return onMachines("kube-apiserver", ["--runInBand", ...projects("apiserver")], [], env);
 }
 
-/** The same. Clients hold locks, so one file runs at a time. */
+/** The other suites that run file by file have this reporter in their own configs. */
+const RECORDING = ["--reporters=default", "--reporters=./tests/release-reporter.js"];
+
+/** Uses the Pulumi CLI, but no cluster. Clients hold locks, so one file runs at a time. */
 export async function adoption(files: string[]): Promise<Tally> {
   await ensureTools(pulumiTools);
   const env = { ...process.env, ...(await environment()) };
   return onMachines(
     "adoption",
-    [...files, "--runInBand", "--verbose", ...projects("adoption")],
+    [...files, "--runInBand", "--verbose", ...RECORDING, ...projects("adoption")],
     ["etcd-3.6", "etcd-3.5"],
     env,
   );

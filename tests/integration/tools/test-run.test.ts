@@ -56,6 +56,6 @@ test("every end-to-end file belongs to a suite of the release", () => {
     const { SUITES } = await import(${JSON.stringify(join(tools, "testing/suites.ts"))});
     console.log(JSON.stringify(Object.values(SUITES).flatMap(({ files = [] }) => files)));`;
   const listed = JSON.parse(spawnSync(process.execPath, ["--input-type=module", "-e", script]).stdout);
-  const all = globSync("tests/{e2e,hosts/faults}/**/*.test.ts", { cwd: join(tools, "..") });
+  const all = globSync("tests/{e2e,hosts/adoption,hosts/faults}/**/*.test.ts", { cwd: join(tools, "..") });
   expect(new Set(listed)).toEqual(new Set(all.filter((file) => !file.includes("/states/"))));
 });

@@ -161,6 +161,7 @@ export class Faults {
       begin: () => {},
       progress: () => {},
       warn: () => {},
+      warnWithCode: () => {},
     };
     const through = <T extends object>(port: T): T => {
       const method = (name: string) => {

@@ -92,9 +92,9 @@ export {
   type ParsedConfig,
   type ParsedHosts,
   type ParsedIssuer,
-  parseFormerSpec,
   parseHosts,
   parseIssuer,
+  parsePreviousSpec,
   parseSpec,
   withStatelessVersion,
 } from "./spec";

@@ -11,12 +11,12 @@ export interface StackKeys {
 }
 
 /** `present`: the keys of the stack config, without their prefix. */
-export function stackKeys(present: string[]): StackKeys {
+export function stackKeys(current: string[]): StackKeys {
   const { clusterConfig, hostsConfig, issuerConfig, schemaOf } = schemas();
   const keysOf = (schema: z.ZodType): string[] => Object.keys(schemaOf(schema).properties ?? {});
   const [cluster, hosts] = [keysOf(clusterConfig), [...keysOf(hostsConfig), "ca", "certificates"]];
   const all = [...cluster, ...hosts, ...keysOf(issuerConfig)];
-  const likely = present.includes("hosts") || present.includes("ssh") ? [...cluster, ...hosts] : cluster;
+  const likely = current.includes("hosts") || current.includes("ssh") ? [...cluster, ...hosts] : cluster;
   return {
     isOurs: (key) => all.includes(key.split(/[.[]/)[0]!) || likely.some((each) => lettersOf(each) === lettersOf(key)),
     similarTo: (key) => (isMisspelt(key, likely) ? bySimilarity(key, likely)[0] : undefined),

@@ -24,9 +24,9 @@ function podSpecOf(kind: string, spec: unknown): Fields | undefined {
 const OURS = /^pulumi-(etcd$|(resource-)?kubernetes)/;
 
 /** Whether `former` has an account that the object does not name, and that no other tool has set. */
-export function dropsAccount(object: KubeObject, former: KubeObject): boolean {
-  if (accountOf(object) || !accountOf(former)) return false;
-  const { managedFields = [] } = former.metadata as { managedFields?: { manager?: string }[] };
+export function dropsAccount(object: KubeObject, previous: KubeObject): boolean {
+  if (accountOf(object) || !accountOf(previous)) return false;
+  const { managedFields = [] } = previous.metadata as { managedFields?: { manager?: string }[] };
   return !managedFields.some(
     (entry) => !OURS.test(entry.manager ?? "") && JSON.stringify(entry).includes('"f:serviceAccountName"'),
   );
@@ -37,13 +37,13 @@ function replaced(fields: Fields, [key, ...rest]: string[], value: Fields): Fiel
 }
 
 /** The object, such that applying it over `former` gives what applying it to an empty cluster gives. */
-export function withResets(object: KubeObject, former: KubeObject | undefined): KubeObject {
+export function withResets(object: KubeObject, previous: KubeObject | undefined): KubeObject {
   const { kind, spec } = object;
-  if (former && dropsAccount(object, former)) {
+  if (previous && dropsAccount(object, previous)) {
     // Empty fields are not stored.
     const pod = { ...podSpecOf(kind, spec), serviceAccountName: "", serviceAccount: "" };
     return { ...object, spec: replaced(spec as Fields, POD_SPEC[kind]!, pod) };
   }
-  if (!(former?.spec as Fields | undefined)?.ipFamilyPolicy || (spec as Fields).ipFamilyPolicy) return object;
+  if (!(previous?.spec as Fields | undefined)?.ipFamilyPolicy || (spec as Fields).ipFamilyPolicy) return object;
   return { ...object, spec: { ...(spec as Fields), ipFamilyPolicy: "SingleStack" } };
 }

@@ -1,5 +1,5 @@
 export type { ChangingObjects } from "./action";
-export { restartRights } from "./applications";
+export { restartPermissions } from "./applications";
 export {
   type CertificateSecret,
   claimSecret,
@@ -28,7 +28,6 @@ export {
   ForeignOwner,
   findExisting,
   foreignIssuerProblems,
-  formerCertificateNotes,
   holdsUntil,
   isGone,
   isNeededLater,
@@ -44,6 +43,7 @@ export {
   otherOwners,
   ownIssuerProblems,
   predictTrustExpiry,
+  previousCertificateNotes,
   type RecordedObjects,
   readableLifetimes,
   readCertificateLifetimes,

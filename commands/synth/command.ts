@@ -8,7 +8,7 @@ import { exitCodeOf, readOptions, type Streams, UserError } from "../shared";
 import { stageText, walkText } from "./instructions";
 import { deleteRemoved, stackSource } from "./locked";
 import { restoreObjects, withoutMembers } from "./restore";
-import { readFormerStackFile, readStackFile } from "./stack-file";
+import { readPreviousStackFile, readStackFile } from "./stack-file";
 import { furtherCas, trustedCas } from "./trusted-cas";
 import { planRestarts, type Walk } from "./walk";
 import { describeMissing, toYaml, writeYaml } from "./yaml";
@@ -49,7 +49,7 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
       throw new UserError("--lock does not go with --walk: run pulumi-etcd-update instead");
     if (values.new) throw new UserError("--new does not go with --walk: a cluster that is changed exists already");
     const to = readStackFile(second);
-    const { spec: from, unreadable } = readFormerStackFile(first, second);
+    const { spec: from, unreadable } = readPreviousStackFile(first, second);
     note(
       streams,
       unreadable.map(

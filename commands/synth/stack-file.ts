@@ -2,7 +2,7 @@ import { LineCounter, parse, YAMLError } from "yaml";
 import {
   ConfigError,
   type EtcdSpec,
-  parseFormerSpec,
+  parsePreviousSpec,
   parseSpec,
   secretKeyProblems,
   withStatelessVersion,
@@ -20,8 +20,8 @@ export function readStackFile(path: string): EtcdSpec {
 }
 
 /** Reads the config that a cluster currently runs with, which may no longer be valid. `nextPath`: the new config's file. */
-export function readFormerStackFile(path: string, nextPath: string): ReturnType<typeof parseFormerSpec> {
-  return parseFormerSpec(withStatelessVersion(rawConfig(path)), withStatelessVersion(rawConfig(nextPath)));
+export function readPreviousStackFile(path: string, nextPath: string): ReturnType<typeof parsePreviousSpec> {
+  return parsePreviousSpec(withStatelessVersion(rawConfig(path)), withStatelessVersion(rawConfig(nextPath)));
 }
 
 /** The keys of a stack file, without their prefix. */

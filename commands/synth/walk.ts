@@ -45,10 +45,10 @@ export async function planRestarts(from: EtcdSpec, to: EtcdSpec, cas: Cas): Prom
   const last = stages.at(-1)?.objects ?? first;
   if (JSON.stringify(last) !== JSON.stringify(settled))
     stages.push({ name: "settled", before: [], objects: settled, after: [] });
-  const formerOf = (object: KubeObject) => first.find((each) => objectKey(each) === objectKey(object));
+  const predecessorOf = (object: KubeObject) => first.find((each) => objectKey(each) === objectKey(object));
   const numbered = stages.map(({ name, objects, ...stage }, index) => ({
     folder: `${index + 1}-${name}`,
-    objects: objects.map((object) => withResets(object, formerOf(object))),
+    objects: objects.map((object) => withResets(object, predecessorOf(object))),
     ...stage,
   }));
   return { from, to, cas, stages: numbered, notes: [...outline.notes, ...claimTemplateNotes(from, numbered)] };

@@ -109,8 +109,8 @@ function restartLabel(span: Span, bars: Span[], scale: Scale, y: number): string
   const needed = textWidth(text) + 4;
   if (width >= needed) return `<text class="in-restart" x="${round(x + width / 2)}" y="${y + 4}">${text}</text>`;
   const later = bars.filter(({ from }) => from > span.from).map(({ from }) => scale.x(from));
-  const room = Math.min(scale.right, ...later) - (x + width);
-  if (room >= needed) return `<text class="beside" x="${round(x + width + 4)}" y="${y + 4}">${text}</text>`;
+  const space = Math.min(scale.right, ...later) - (x + width);
+  if (space >= needed) return `<text class="beside" x="${round(x + width + 4)}" y="${y + 4}">${text}</text>`;
   return "";
 }
 

@@ -63,12 +63,12 @@ export function runs({ spec }: KubeObject, workload: LiveWorkload, pods: LivePod
 
 /** The certificates stay, and so does the annotation that names them, because some pods may have TLS already. */
 function withoutTls(lock: Lock, plain: EtcdSpec, plainWorkload: KubeObject): Lock {
-  const former = workloadOf(lock);
-  const workload = forLock(annotated(plainWorkload, former.metadata.annotations ?? {}));
+  const previous = workloadOf(lock);
+  const workload = forLock(annotated(plainWorkload, previous.metadata.annotations ?? {}));
   return {
     ...lock,
     outputs: outputsOf(plain),
-    objects: lock.objects.map((each) => (each === former ? workload : each)),
+    objects: lock.objects.map((each) => (each === previous ? workload : each)),
   };
 }
 

@@ -2,7 +2,7 @@ import { type EtcdSpec, trustBundleName } from "../../config";
 import { annotated, NOT_PRUNED } from "../../construct/appliers";
 import { isBootstrap, type Lock, workloadOf } from "../../construct/lock";
 import { CLIENT_STAGE, FIELD_MANAGER, type KubeObject, OWNER, renderCertificates } from "../../manifests";
-import { type KubePort, labellingPort, overriding, type Right, restartRights } from "../../rollout";
+import { type KubePort, labellingPort, overriding, type RbacPermission, restartPermissions } from "../../rollout";
 
 /** The engine requires an owner. It is not written to the YAML, so that no Pulumi stack offers to adopt the cluster. */
 export const GITOPS = "gitops";
@@ -48,7 +48,8 @@ export function gitOpsPort(kube: KubePort, spec: EtcdSpec, locked: LockedObjects
       );
     },
 
-    missingRights: (rights) => kube.missingRights(rights.filter((right) => isNeeded(right, spec))),
+    missingPermissions: (permissions) =>
+      kube.missingPermissions(permissions.filter((permission) => isNeeded(permission, spec))),
   });
   return labellingPort(port, spec);
 }
@@ -67,9 +68,10 @@ function changeOf(object: KubeObject, spec: EtcdSpec): string | undefined {
   return isOwn ? `restore the Certificate ${metadata.name}` : undefined;
 }
 
-function isNeeded({ resource, verb }: Right, spec: EtcdSpec): boolean {
+function isNeeded({ resource, verb }: RbacPermission, spec: EtcdSpec): boolean {
   if (!APPLIED.includes(resource) || verb === "get") return true;
   // Member replacement is tracked in an annotation on the workload.
-  const patches = spec.rollout.replace !== undefined || restartRights(spec).some((each) => each.resource === resource);
+  const patches =
+    spec.rollout.replace !== undefined || restartPermissions(spec).some((each) => each.resource === resource);
   return verb === "patch" && patches && (resource === "statefulsets" || resource === "petsets");
 }

@@ -23,7 +23,7 @@ export function supportingObjects(spec: EtcdSpec): KubeObject[] {
 }
 
 /** All objects after an update. Monitoring and backups connect to the members, so they change only at the end. */
-export function finalObjects(spec: EtcdSpec, present: KubeObject[], workload?: KubeObject): KubeObject[] {
+export function finalObjects(spec: EtcdSpec, current: KubeObject[], workload?: KubeObject): KubeObject[] {
   const supporting = supportingObjects(spec);
   const isKept = (object: KubeObject): boolean => {
     const { kind, metadata } = object;
@@ -34,23 +34,23 @@ export function finalObjects(spec: EtcdSpec, present: KubeObject[], workload?: K
   };
   return [
     ...supporting,
-    ...present.filter(isKept),
+    ...current.filter(isKept),
     ...renderCertificates(spec),
-    workload ?? present.find(({ kind }) => kind === spec.workload.kind)!,
+    workload ?? current.find(({ kind }) => kind === spec.workload.kind)!,
     ...renderMonitoring(spec),
     ...renderBackup(spec),
   ];
 }
 
 /** One line for each kind of change that an update makes to these objects. */
-export function objectLines(spec: EtcdSpec, present: KubeObject[]): string[] {
-  const final = asLocked(finalObjects(spec, present), present);
+export function objectLines(spec: EtcdSpec, current: KubeObject[]): string[] {
+  const final = asLocked(finalObjects(spec, current), current);
   const among = (objects: KubeObject[], object: KubeObject): KubeObject | undefined =>
     objects.find((each) => objectKey(each) === objectKey(object));
   const changes = {
-    add: final.filter((each) => !among(present, each)),
-    change: final.filter((each) => !same(among(present, each) ?? each, each)),
-    remove: present.filter((each) => !among(final, each)),
+    add: final.filter((each) => !among(current, each)),
+    change: final.filter((each) => !same(among(current, each) ?? each, each)),
+    remove: current.filter((each) => !among(final, each)),
   };
   return Object.entries(changes).flatMap(([verb, objects]) =>
     objects.length > 0 ? [`${verb} ${objects.map(objectKey).join(", ")}`] : [],

@@ -119,11 +119,11 @@ export class Pipeline {
 }
 
 /** Converts objects to their lock form, as replacements for those in `present`. */
-export function asLocked(objects: KubeObject[], present: KubeObject[]): KubeObject[] {
+export function asLocked(objects: KubeObject[], current: KubeObject[]): KubeObject[] {
   return objects.map((object) => {
-    const former = present.find((each) => objectKey(each) === objectKey(object));
-    const next = withResets(forLock(object), former);
-    return former && same(withoutResets(next), withoutResets(former)) ? former : next;
+    const previous = current.find((each) => objectKey(each) === objectKey(object));
+    const next = withResets(forLock(object), previous);
+    return previous && same(withoutResets(next), withoutResets(previous)) ? previous : next;
   });
 }
 

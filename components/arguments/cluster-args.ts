@@ -51,9 +51,9 @@ export class ClusterArgs {
     warn: Reader<ParsedConfig>["warn"],
     last: () => Promise<LastSpec> = async () => ({}),
   ): ClusterArgs {
-    const present = withoutUndefined(args, isDeferred);
+    const current = withoutUndefined(args, isDeferred);
     // If the namespace comes from another resource, that resource creates it.
-    const whole = isDeferred(args.namespace) ? { createNamespace: false, ...present } : present;
+    const whole = isDeferred(args.namespace) ? { createNamespace: false, ...current } : current;
     const reader = { component, parse: parseSpec, decidingOnly, secretRule: IN_KUBERNETES, warn };
     const { shape, real, awaits } = readArgs(whole, opts, reader);
     const spec = mapInput(real, (parsed) => parsed.spec);

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { TlsSpec } from "../../config";
-import { keepIfProtected } from "../options/formerly-protected";
+import { keepIfProtected } from "../options/previously-protected";
 import { stateIfReadable } from "../resources/own-state";
 import { urnsOf } from "../resources/urns";
 import { OwnCa } from "./own-ca";
@@ -20,6 +20,6 @@ export function keepProtectedCas(
     return [...new Set(parents.flat())]
       .flatMap((urn) => casUnder(urn, state))
       .filter(({ generation }) => generation !== ca.generation)
-      .map((former) => OwnCa.alone(name, former, opts));
+      .map((previous) => OwnCa.alone(name, previous, opts));
   });
 }

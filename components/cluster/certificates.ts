@@ -31,7 +31,7 @@ import { ResourceGroup } from "../resources/resource-group";
 import { withForceOnConflict } from "./force-on-conflict";
 import { mayWait } from "./left-out";
 import { onlyIf } from "./only-if";
-import { declareFormerSource, type FormerSource } from "./pause";
+import { declarePreviousSource, type PreviousSource } from "./pause";
 
 /** The TLS resources that must exist before Rollout, and the inputs that Rollout takes from them. */
 export interface DeclaredTls {
@@ -43,7 +43,7 @@ export interface DeclaredTls {
   /** Fingerprints of the certificates that cert-manager does not issue, by alias. */
   leaves?: Record<string, pulumi.Output<string>>;
   /** The previous CA, kept while the rotation is paused. Only set with `tls.pauseCAChange`. */
-  former?: Promise<FormerSource> | undefined;
+  former?: Promise<PreviousSource> | undefined;
 }
 
 /** Declares the trust bundle, then the certificates: members must trust a new CA before its certificates are issued. */
@@ -60,7 +60,7 @@ export function declareTls(
   const { within } = new ResourceGroup("EtcdCertificates", place);
   // Wait for Identity: if it refuses a rename, a CA created under the new name would replace the current one.
   const caOpts = { ...within, dependsOn: place.first };
-  const former = tls.pauseCAChange ? declareFormerSource(place, cluster, owner, issuer.keep, caOpts) : undefined;
+  const former = tls.pauseCAChange ? declarePreviousSource(place, cluster, owner, issuer.keep, caOpts) : undefined;
   // Likewise, do not create a CA that `tls.pauseCAChange` rejects.
   const first = former?.then(() => (place.first ? [place.first] : [])) ?? place.first;
   const own =

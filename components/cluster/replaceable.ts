@@ -11,8 +11,8 @@ type Options = Promise<pulumi.CustomResourceOptions>;
 
 /** Unprotects the Namespace and the headless Service if a cluster that never formed gets a new name or namespace. */
 export async function unprotectIfMoved(identity: Identity): Options {
-  const former = await identity.formerService;
-  return former !== undefined && (await recordedObjects())?.names.includes(former) ? { protect: false } : {};
+  const previous = await identity.formerService;
+  return previous !== undefined && (await recordedObjects())?.names.includes(previous) ? { protect: false } : {};
 }
 
 const WORKLOAD_TYPES = {
@@ -30,7 +30,9 @@ export async function unprotectIfReplaced(rollout: Rollout, kind: string): Optio
   // If the kind changes, Pulumi sees the old workload as a separate resource, which these options would not unprotect
   // without an alias.
   const aliases = Object.entries(WORKLOAD_TYPES)
-    .filter(([former]) => former !== kind && recorded?.names[recorded.uids.indexOf(uid)]?.startsWith(`${former} `))
+    .filter(
+      ([previous]) => previous !== kind && recorded?.names[recorded.uids.indexOf(uid)]?.startsWith(`${previous} `),
+    )
     .map(([, type]) => ({ type }));
   return {
     protect: false,

@@ -12,8 +12,8 @@ import {
 import type { HostMaterial } from "../../manifests";
 import { mapInput } from "../arguments/inputs";
 import type { ReadArgs } from "../arguments/read-args";
-import { casToKeep } from "../certificates/former-ca";
 import { OwnCa, type OwnLeaf } from "../certificates/own-ca";
+import { casToKeep } from "../certificates/previous-ca";
 import { keepProtectedCas } from "../certificates/protected-cas";
 import { casOfHosts } from "../certificates/stored-cas";
 import { readLastUpdate } from "../resources/own-state";
@@ -59,7 +59,7 @@ interface Component {
 }
 
 /** Keeps declaring the old generations of `tls.ca` during a paused rotation. Returns a server certificate from each. */
-export async function declareFormerCas(
+export async function declarePreviousCas(
   { name, parent }: Component,
   { shape: { own }, real }: ReadArgs<ParsedHosts>,
   owner: pulumi.Output<string>,
@@ -76,7 +76,7 @@ export function declareTls(
   { name, parent }: Component,
   { certificates, ca, caKey }: GivenTls,
   { shape, real }: ReadArgs<ParsedHosts>,
-  former?: Promise<unknown>,
+  previous?: Promise<unknown>,
 ): DeclaredTls {
   const { spec, own } = shape;
   if (!spec.tls) return { leaves: pulumi.secret<HandedLeaves>({}), issued: [] };
@@ -84,7 +84,7 @@ export function declareTls(
   const leafOf = (alias: LeafAlias): pulumi.Input<LeafSpec> =>
     mapInput(real, (hosts) => certificateOf(hosts.own, alias)!);
   // Do not let a CA that `tls.pauseCAChange` rejects replace the current one.
-  const opts = { parent, dependsOn: former?.then(() => []) };
+  const opts = { parent, dependsOn: previous?.then(() => []) };
   const made = own.ca && new OwnCa(name, own, own.ca, opts, leafOf);
   keepProtectedCas(name, parent, own, opts);
   const issued = made?.leaves ?? signWithGivenCa(name, own, { ca, caKey: caKey! }, opts, leafOf);

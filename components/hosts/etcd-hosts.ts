@@ -9,7 +9,7 @@ import { takeArguments } from "../arguments/origins";
 import { readHosts } from "../arguments/read-hosts";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
 import { componentOptions } from "../options/component-options";
-import { keptChildren, settledMark } from "../options/formerly-protected";
+import { keptChildren, settledMark } from "../options/previously-protected";
 import { protectOf } from "../options/protect-option";
 import { dependingOn } from "../resources/depending-on";
 import { HostRollout, Identity } from "../resources/dynamic";
@@ -19,7 +19,7 @@ import type { Condition, LastOperation, Member } from "../state/outputs";
 import { type ClientSources, clientOf, type EtcdHostsClient } from "./clients";
 import {
   type DeclaredTls,
-  declareFormerCas,
+  declarePreviousCas,
   declareTls,
   type GivenTls,
   type HandedLeaves,
@@ -92,9 +92,9 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     const identity = new Identity(name, { stack: stackName(), knownAs }, { parent: this });
     const { owner } = identity;
     const component = { name, parent: this };
-    const former = hosts.shape.spec.tls?.pauseCAChange ? declareFormerCas(component, hosts, owner) : undefined;
-    const { ca, leaves, issued } = declareTls(component, args, hosts, former);
-    const formerLeaves = former && pulumi.secret(former);
+    const previous = hosts.shape.spec.tls?.pauseCAChange ? declarePreviousCas(component, hosts, owner) : undefined;
+    const { ca, leaves, issued } = declareTls(component, args, hosts, previous);
+    const formerLeaves = previous && pulumi.secret(previous);
     const ownServer = hosts.shape.own && mapInput(hosts.real, serverOfOwnCa);
     const { protect } = hosts.shape.access;
     const argument = keys.protect == null ? undefined : Boolean(protect);
@@ -125,7 +125,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
         parent: this,
         additionalSecretOutputs: [
           "__leaves",
-          ...(former ? ["__formerLeaves"] : []),
+          ...(previous ? ["__formerLeaves"] : []),
           ...(rootPassword == null ? [] : ["__rootPassword"]),
         ],
         dependsOn: keptChildren(this),
@@ -139,7 +139,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     this.httpEndpoints = dependingOn(mapInput(spec, httpEndpointsOf), [rollout]);
     const included = machines && requireHostRollout(rollout, hosts.real, machines);
     this.members = included ? pulumi.all([rollout.members, included]).apply(([members]) => members) : rollout.members;
-    this.caBundle = (former ? rollout.caBundle : pulumi.output(ca)) as TlsOutput<Given>;
+    this.caBundle = (previous ? rollout.caBundle : pulumi.output(ca)) as TlsOutput<Given>;
     const { endpoints, httpEndpoints, caBundle } = this;
     clientSources.set(this, { name, leaves: issued, caBundle, rollout, endpoints, httpEndpoints });
     this.conditions = rollout.conditions;

@@ -6,7 +6,7 @@ import { warningText } from "../arguments/key-prefix";
 import { takeArguments } from "../arguments/origins";
 import { type Args, type Reader, readArgs } from "../arguments/read-args";
 import { componentOptions } from "../options/component-options";
-import { settledMark } from "../options/formerly-protected";
+import { settledMark } from "../options/previously-protected";
 import { hasProtectOption } from "../options/protect-option";
 import { declareProtection } from "../options/protection";
 import { withChildAliases } from "../resources/child-aliases";

@@ -53,11 +53,11 @@ export function declareIssuer(
 
 export function previousGenerationKeeper(
   place: () => ChildContext,
-  present: IssuerSpec | undefined,
+  current: IssuerSpec | undefined,
   facts: Omit<Settings, "shape" | "from" | "namespace">,
   dependsOn: Dependency[],
 ): KeepIssuer {
-  const declared = present ? [present] : [];
+  const declared = current ? [current] : [];
   return (shape) => {
     if (declared.some(({ generation }) => generation === shape.generation)) return [];
     const hasRoot = declared.some(({ issuerRef }) => !issuerRef);

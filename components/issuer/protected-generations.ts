@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { IssuerSpec } from "../../config";
-import { keepIfProtected } from "../options/formerly-protected";
+import { keepIfProtected } from "../options/previously-protected";
 import { recordedChildren } from "../resources/recorded-children";
 import type { KeepIssuer } from "./shared";
 

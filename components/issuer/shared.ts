@@ -5,7 +5,7 @@ import type { State } from "../resources/own-state";
 import { fromWire } from "../state/wire";
 
 /** Declares a previous generation of an issuer, unless it is already declared. Returns its objects. */
-export type KeepIssuer = (former: IssuerSpec) => Dependency[];
+export type KeepIssuer = (previous: IssuerSpec) => Dependency[];
 
 interface Shared {
   /** The component's name. */

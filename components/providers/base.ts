@@ -200,7 +200,7 @@ export function provider<I extends CommonInputs, P>(
     },
 
     async delete(_id: string, outputs: object) {
-      const last = command.withPresentConnection(parse(outputs));
+      const last = command.withCurrentConnection(parse(outputs));
       noteKeyPrefix(last);
       const remove = async (): Promise<void> => {
         // Runs even if there is nothing to delete: failing here stops a destroy before Pulumi forgets the objects that
@@ -288,7 +288,7 @@ export function ifKnown<T>(value: T): T | undefined {
 
 /** The owner that claims the cluster. The first preview does not know the owner's ID, so it uses the previous owner. */
 export function claimOf(olds: { owner?: string }, { owner, adopt }: { owner: string; adopt?: string }): OwnerClaim {
-  return { owner: ifKnown(owner) ?? olds.owner ?? "not known yet", formerOwner: olds.owner, adopt };
+  return { owner: ifKnown(owner) ?? olds.owner ?? "not known yet", previousOwner: olds.owner, adopt };
 }
 
 /** Inputs of a resource whose prerequisites (hosts, issuers, Secrets or CRDs) the program itself may create. */

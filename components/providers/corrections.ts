@@ -31,11 +31,11 @@ interface Before extends Corrections {
 /** `spec`: undefined if a preview does not know it. */
 export async function findCorrections(
   ports: KubePorts,
-  { place, backupClass: former }: Before,
+  { place, backupClass: previous }: Before,
   spec: EtcdSpec | undefined,
   { owner, recorded }: { owner: string; recorded: RecordedObjects | undefined },
 ): Promise<Corrections> {
-  if (!spec) return { backupClass: former };
+  if (!spec) return { backupClass: previous };
   const volume = ownBackupVolume(spec);
   const backupClass = volume && (volume.class ?? "(default)");
   if (!place) return { backupClass };
@@ -49,7 +49,7 @@ export async function findCorrections(
     const isLeft = attempt || (await isUnformed(left)) || (isUnknown && (await isVacant(left)));
     return { ...found, ...(isLeft && { formerService: fullName({ kind: "Service", metadata }) }) };
   }
-  if (backupClass === former) return found;
+  if (backupClass === previous) return found;
   const remakes = await mustRemakeBackupClaim(new Cluster(ports, spec)).catch(tolerate("forbidden"));
   return { ...found, ...(remakes && { remakesBackupClaim: true }) };
 }

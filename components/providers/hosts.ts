@@ -69,7 +69,7 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
       own.report.plan([UNKNOWN_PASSWORD]);
       return {};
     }
-    const ports = withFormer(own, olds, given, session);
+    const ports = withPrevious(own, olds, given, session);
     const version = await keepVersion(ports, olds, given);
     const news = { ...given, ...version };
     if (goneHosts(news).length > 0) return { ...version, ...checkGivenUp(ports, olds, news) };
@@ -119,7 +119,7 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
   isLast: () => true,
 
   async apply(own, olds, news, session) {
-    const ports = withFormer(own, olds, news, session);
+    const ports = withPrevious(own, olds, news, session);
     // New access settings must reach the state even if members are down, because a destroy uses the stored ones.
     if (goneHosts(news).length > 0 || (!same(olds.access, news.access) && !changesHosts(olds, news)))
       return { ...olds, ...news };
@@ -215,7 +215,7 @@ function earlierOf({ spec, ca }: Partial<HostsInputs>): EarlierHosts | undefined
 }
 
 /** Adds access to the hosts that were removed from the config, using the SSH settings of the last update. */
-function withFormer(ports: Ports, olds: Partial<HostsInputs>, news: HostsInputs, session: Session): Ports {
+function withPrevious(ports: Ports, olds: Partial<HostsInputs>, news: HostsInputs, session: Session): Ports {
   const former = droppedHosts(olds.spec, news.spec).flatMap((place) => {
     const ssh = olds.access?.hosts.find(({ name, gone }) => name === place.name && !gone);
     return ssh ? [{ ...ssh, place }] : [];

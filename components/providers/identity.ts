@@ -138,7 +138,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const remakesBackupClaim = isImported ? undefined : found.remakesBackupClaim;
     session.remakesBackupClaim = remakesBackupClaim === true;
     session.seededSpec = seeded && coming;
-    session.formerLearner = dryRun ? seeded?.learner : undefined;
+    session.previousLearner = dryRun ? seeded?.learner : undefined;
     if (seeded && dryRun) ports.report.plan([seededLine(olds.place!)]);
     return {
       ...kept,

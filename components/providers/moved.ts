@@ -11,19 +11,19 @@ type Place = Pick<EtcdSpec, "name" | "namespace" | "workload">;
  */
 export async function assertUnmoved(
   ports: ProviderPorts,
-  former: Place,
+  previous: Place,
   place: Place,
   spec: EtcdSpec | undefined,
   recorded: RecordedObjects | undefined,
 ): Promise<void> {
-  if (former.name === place.name && former.namespace === place.namespace) return;
-  const workload = fullName({ kind: former.workload.kind, metadata: former });
+  if (previous.name === place.name && previous.namespace === place.namespace) return;
+  const workload = fullName({ kind: previous.workload.kind, metadata: previous });
   if (recorded?.names.includes(workload) === false) return;
   if (!spec)
     return ports.report.warn(
       `another name or namespace would replace ${workload}. The update refuses that if its members have ever run`,
     );
-  const left = { ...spec, ...former };
+  const left = { ...spec, ...previous };
   if (await isVacant(new Cluster(ports, left))) return;
   throw new Refusal(fixedProblems(left, spec, diffSpecs(left, spec)).map(withoutCode));
 }

@@ -158,7 +158,7 @@ async function checkPlan(
   const previous = await previousOf(cluster, olds, session);
   const request = { ...requestOf(olds, news), previousOfFirstHalf: firstHalf?.previous };
   const { operation, plan, holdsServer, tokens, startsOver, trustRevision, ...found } = await preview(
-    withoutMember(ports, session.formerLearner),
+    withoutMember(ports, session.previousLearner),
     request,
     previous,
   );
@@ -174,7 +174,7 @@ async function checkPlan(
   session.previewsRestarts = news.dryRun && summary.cost.restarts > 0;
   const getsNewTemplate = summary.steps.some(({ kind }) => kind === "template" || kind === "start-over");
   // `holdsServer`: a CA rotation is paused, so the members keep serving their old server certificate.
-  const pausedFrom = holdsServer && (formerTlsOf(olds) ?? news.spec.tls);
+  const pausedFrom = holdsServer && (previousTlsOf(olds) ?? news.spec.tls);
   const spec = { ...news.spec, pausedFrom, podDefaults: (await defaults)[getsNewTemplate ? "next" : "now"] };
   const workloadUid = (await cluster.workload())?.uid;
   // An interrupted update may have deleted the workload without creating its replacement.
@@ -218,13 +218,13 @@ function requestOf(olds: Partial<RolloutInputs>, news: RolloutInputs): RolloutRe
     awaits: news.dryRun && news.awaits,
     createsNoObjects: news.createsNoObjects,
     leaves: typeof leaves === "string" ? {} : leaves,
-    formerTls: formerTlsOf(olds),
+    formerTls: previousTlsOf(olds),
     formerLeaf: isUnknown(news.formerLeaf) ? "unknown" : (news.formerLeaf ?? undefined),
     renewed: leaves !== undefined && !same(olds.leaves, leaves),
   };
 }
 
-function formerTlsOf({ spec }: Partial<RolloutInputs>): TlsSpec | undefined {
+function previousTlsOf({ spec }: Partial<RolloutInputs>): TlsSpec | undefined {
   return spec?.pausedFrom ?? spec?.tls;
 }
 

@@ -44,7 +44,7 @@ export interface Session {
   /** The new spec, if a failed restore or migration must first be removed from the cluster's old location. */
   seededSpec?: EtcdSpec | undefined;
   /** Only in a preview: the ID of the learner that is removed along with that failed attempt. */
-  formerLearner?: string | undefined;
+  previousLearner?: string | undefined;
   /** Whether the preview has restarts. Only then does it show the duration of the last operation. */
   previewsRestarts?: boolean;
   /** Only in a preview that has a plan. */
@@ -96,7 +96,7 @@ export class Command {
   }
 
   /** A resource that is being removed is not updated first, so it borrows the current connection of a related resource. */
-  withPresentConnection<I extends Placed>(outputs: I): I {
+  withCurrentConnection<I extends Placed>(outputs: I): I {
     const [connection] = keysOf(outputs).flatMap((key) => this.connections.get(key) ?? []);
     return connection ? { ...outputs, connection } : outputs;
   }

@@ -10,7 +10,7 @@ export function withChildAliases(
   opts: pulumi.ComponentResourceOptions = {},
 ): pulumi.ComponentResourceOptions {
   if (!opts.aliases?.length) return opts;
-  const formerUrns = opts.aliases.map((alias) =>
+  const previousUrns = opts.aliases.map((alias) =>
     pulumi.output(alias).apply((known) => {
       if (typeof known === "string") return pulumi.output(known);
       const { parent } = "parent" in known ? known : opts;
@@ -23,9 +23,9 @@ export function withChildAliases(
     const path = paths.size === 0 ? "" : `${paths.get(child.opts.parent)}$${child.type}`;
     paths.set(child.resource, path);
     if (path === "" || !child.name.startsWith(name)) return undefined;
-    const inherited = formerUrns.map((urn) =>
-      urn.apply((former) => {
-        const [stack, project, types, ...names] = former.split("::");
+    const inherited = previousUrns.map((urn) =>
+      urn.apply((previous) => {
+        const [stack, project, types, ...names] = previous.split("::");
         return [stack, project, types + path, ...names].join("::") + child.name.slice(name.length);
       }),
     );

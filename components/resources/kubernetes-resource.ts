@@ -38,11 +38,13 @@ export function declareObject(
 ): ComingObject {
   const outline = render(cluster.shape);
   // Releases before 0.1.0 named the resource like its Kubernetes object.
-  const formerName = outline.metadata.name;
-  const former = (opts.aliases ?? []) as pulumi.Alias[];
+  const previousName = outline.metadata.name;
+  const previous = (opts.aliases ?? []) as pulumi.Alias[];
   const renamed =
-    formerName === name ? [] : (former.length > 0 ? former : [{}]).map((alias) => ({ ...alias, name: formerName }));
-  const aliases = [...former, ...renamed];
+    previousName === name
+      ? []
+      : (previous.length > 0 ? previous : [{}]).map((alias) => ({ ...alias, name: previousName }));
+  const aliases = [...previous, ...renamed];
   const guarded: Guard | undefined =
     guard && ((object, spec) => guard(object, spec, pulumi.createUrn(name, typeOf(outline), opts.parent)));
   return kubernetesResource(name, cluster.object(render, guarded), { ...opts, aliases }, outline);

@@ -9,8 +9,8 @@ import { stateIfReadable } from "./own-state";
 export async function withRemovals(urn: string, object: KubeObject): Promise<KubeObject> {
   if (object.kind !== "Service") return object;
   // Use the last inputs rather than the live object, whose `ipFamilyPolicy` may have been set by admission.
-  const former = (await stateIfReadable())?.[urn]?.outputs.__inputs as KubeObject | undefined;
-  const reset = (spec: unknown): unknown => withResets({ ...object, spec }, former).spec;
+  const previous = (await stateIfReadable())?.[urn]?.outputs.__inputs as KubeObject | undefined;
+  const reset = (spec: unknown): unknown => withResets({ ...object, spec }, previous).spec;
   // `apply` does not unwrap nested Outputs, so a preview still shows the other fields.
   return { ...object, spec: pulumi.Output.isInstance(object.spec) ? object.spec.apply(reset) : reset(object.spec) };
 }

@@ -12,11 +12,11 @@ export async function urnsOf(resource: pulumi.Resource): Promise<string[]> {
   const { __aliases: aliases = [], __parentResource: parent } = resource as unknown as Internals;
   const own = await resolved([resource.urn, ...aliases]);
   if (!parent) return own;
-  const [present, ...former] = (await urnsOf(parent)).map((urn) => ({ urn, ...partsOf(urn) }));
+  const [current, ...previous] = (await urnsOf(parent)).map((urn) => ({ urn, ...partsOf(urn) }));
   const inherited = own.map(partsOf).flatMap(({ name, type }) =>
-    former.map((each) => {
+    previous.map((each) => {
       // As Pulumi does, for a child that is named after its parent.
-      const renamed = name.startsWith(present!.name) ? each.name + name.slice(present!.name.length) : name;
+      const renamed = name.startsWith(current!.name) ? each.name + name.slice(current!.name.length) : name;
       return pulumi.createUrn(renamed, type, each.urn);
     }),
   );

@@ -6,11 +6,11 @@ function componentOf(urn: string, suffix: string): { project: string; type: stri
 }
 
 /** The error for a component that is in the state under another name or parent. Takes one child's old and new URNs. */
-export function renamedText(formerUrn: string, urn: string, suffix = ""): string {
-  const [former, now] = [componentOf(formerUrn, suffix), componentOf(urn, suffix)];
+export function renamedText(previousUrn: string, urn: string, suffix = ""): string {
+  const [previous, now] = [componentOf(previousUrn, suffix), componentOf(urn, suffix)];
   const alias =
-    former.type === now.type
-      ? `{ name: ${JSON.stringify(former.name)} }`
-      : `"urn:pulumi:" + pulumi.getStack() + ${JSON.stringify(`::${former.project}::${former.type}::${former.name}`)}`;
+    previous.type === now.type
+      ? `{ name: ${JSON.stringify(previous.name)} }`
+      : `"urn:pulumi:" + pulumi.getStack() + ${JSON.stringify(`::${previous.project}::${previous.type}::${previous.name}`)}`;
   return `the component ${now.name} has a new name or parent, and Pulumi would delete what it has made under the old one. Give it the resource option aliases: [${alias}], and do not set adopt. See docs/pulumi.md (Rename or move a component)`;
 }

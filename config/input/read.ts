@@ -29,11 +29,11 @@ type Issue = z.core.$ZodIssue;
  * @throws ConfigError with the problems of all keys
  */
 export function readConfig<T extends z.ZodType>(schema: T, raw: Record<string, unknown>): z.output<T> {
-  const present = Object.fromEntries(Object.entries(withoutUndefined(raw)).filter(([, value]) => value !== null));
+  const current = Object.fromEntries(Object.entries(withoutUndefined(raw)).filter(([, value]) => value !== null));
   // A process reads few configs, so compiling a parser would not pay.
-  const parsed = schema.safeParse(present, { jitless: true });
+  const parsed = schema.safeParse(current, { jitless: true });
   if (parsed.success) return parsed.data;
-  const problems = parsed.error.issues.flatMap((issue) => problemsOf(issue, present, schema));
+  const problems = parsed.error.issues.flatMap((issue) => problemsOf(issue, current, schema));
   throw new ConfigError(problems.map(withoutContents).map(withoutSecret));
 }
 

@@ -107,11 +107,11 @@ export async function lookAt(cluster: Cluster, request: UpdateRequest, previous?
   const bundle = pem === undefined ? undefined : { pem };
   const rendering = renderingOf(request, { observation: observed, bundle });
   const observation = await detectEdits(observed, rendering, isWritten(observed, request.spec, previous));
-  const present = observation.cluster
+  const current = observation.cluster
     .withSpec(withSize(running, observed))
     .tolerating(endedAlarms(request.spec, previous));
   const lastTls = previous?.tls && { lastTls: previous.tls };
-  return { observation: { ...observation, cluster: present, ...lastTls }, bundle, lacksBundle };
+  return { observation: { ...observation, cluster: current, ...lastTls }, bundle, lacksBundle };
 }
 
 /** Whether the update writes the workload for a reason other than its template or its metadata. */

@@ -1,7 +1,7 @@
 import { certificateOf, type EtcdSpec, type LeafAlias } from "../../config";
 import type { KubeCluster } from "../cluster";
-import { earliestEnd } from "./former-end";
 import { type Files, isOlder, readFiles, stampOf } from "./loaded";
+import { earliestEnd } from "./previous-expiry";
 import { type Application, declaredWorkloads, notRolledOut, readApplications, whyNotRolling } from "./workloads";
 
 /** How long a declared workload can keep connecting with the certificate that it has loaded. */

@@ -16,6 +16,6 @@ export {
   readApplications,
   readPods,
   readsOurFiles,
-  restartRights,
+  restartPermissions,
   whyNotRolling,
 } from "./workloads";

@@ -75,9 +75,9 @@ function problemOf(application: Application, spec: EtcdSpec, previous: EtcdSpec 
   const { secretName } = certificateOf(spec.tls, alias)!;
   const before = certificateOf(previous?.tls, alias)?.secretName;
   const names = [before, leafSecretName(spec, alias, "ca"), leafSecretName(spec, alias, "issuer")];
-  const former = secrets.includes(secretName) ? undefined : names.find((name) => secrets.includes(name ?? ""));
-  if (former) {
-    const rule = `uses Secret ${former}, but its certificate belongs in Secret ${secretName} now, so a restart does not help`;
+  const old = secrets.includes(secretName) ? undefined : names.find((name) => secrets.includes(name ?? ""));
+  if (old) {
+    const rule = `uses Secret ${old}, but its certificate belongs in Secret ${secretName} now, so a restart does not help`;
     const fix = `Let it mount the new Secret. If the CA changes, set ${PAUSE_KEY} to true for that, and remove the key afterwards`;
     return { rule, fix, cutsOff: true };
   }

@@ -1,8 +1,8 @@
 import { applicationOf, certificateName, type EtcdSpec, type LeafAlias, type LeafSpec } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
 import type { KubeCluster } from "../cluster";
-import { earliestEnd, lifetimeOf } from "./former-end";
 import { type Files, isOlder, type LeafFile, readFiles } from "./loaded";
+import { earliestEnd, lifetimeOf } from "./previous-expiry";
 import { workloadOf } from "./references";
 import { applicationPod, declaredWorkloads, readPods } from "./workloads";
 
@@ -70,13 +70,13 @@ function unseen(file: LeafFile, cas: Files["cas"], period: number | undefined): 
   const formerEnds = earliestEnd({ createdAt: writtenAt, starts: [] }, file, period);
   // A certificate that is older than every CA has already stopped working.
   const isTrusted = cas.some(({ validFrom }) => Date.parse(validFrom) <= formerEnds - lifetimeOf(file));
-  const former = writtenAt > createdAt && isTrusted && { formerEnds };
+  const previous = writtenAt > createdAt && isTrusted && { formerEnds };
   return {
     alias: spec.alias,
     by: `the application ${applicationOf(spec.alias)}`,
     ends,
     isOutdated: false,
     isElsewhere: true,
-    ...former,
+    ...previous,
   };
 }

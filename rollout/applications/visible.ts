@@ -33,19 +33,19 @@ export async function readVisibleClients(
   servedNames: string[] = [],
 ): Promise<VisibleClient[]> {
   const { spec } = cluster;
-  const present = ownCertificates(spec.tls);
+  const current = ownCertificates(spec.tls);
   const gone = ownCertificates(previous?.tls).filter(
-    (old) => !present.some((each) => each.secretName === old.secretName),
+    (old) => !current.some((each) => each.secretName === old.secretName),
   );
   const restarted = declaredWorkloads(spec).map(({ ref }) => ref);
-  const readEndpoints = endpointReader(cluster, [...present, ...gone], servedNames);
+  const readEndpoints = endpointReader(cluster, [...current, ...gone], servedNames);
   return (await readPods(cluster))
     .filter((pod) => !isOwn(spec, pod))
     .map((pod) => {
       const [ref, podSpec] = [workloadOf(pod), pod.spec as PodSpec];
       const { secrets, configMaps } = referencesOf(podSpec);
       const isRead = ({ secretName }: LeafSpec): boolean => secrets.includes(secretName);
-      const [leaves, orphans] = [[...present, ...gone].filter(isRead), gone.filter(isRead)];
+      const [leaves, orphans] = [[...current, ...gone].filter(isRead), gone.filter(isRead)];
       const readsBundle = configMaps.includes(trustBundleName(spec));
       const keepsUp =
         orphans.length === 0 && (restarted.includes(ref) || (readsBundle && reloads(spec, podSpec, leaves)));

@@ -2,7 +2,7 @@ import type { apps, core } from "@pulumi/kubernetes/types/output";
 import { type EtcdSpec, type LeafAlias, type LeafSpec, roleOf, trustBundleName } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
-import type { Right } from "../ports";
+import type { RbacPermission } from "../ports";
 import { isFinished, type PodSpec, readsKey, referencesOf, workloadOf } from "./references";
 
 const KINDS: Record<string, string> = { deployment: "Deployment", statefulset: "StatefulSet", daemonset: "DaemonSet" };
@@ -64,7 +64,7 @@ export function declaredWorkloads({ tls }: Pick<EtcdSpec, "tls">): Declared[] {
   return all.filter(({ ref }, index) => all.findIndex((other) => other.ref === ref) === index);
 }
 
-export function restartRights(spec: EtcdSpec): Right[] {
+export function restartPermissions(spec: EtcdSpec): RbacPermission[] {
   const resources = new Set(declaredWorkloads(spec).map(({ ref }) => `${ref.split("/")[0]}s`));
   return [...resources].flatMap((resource) =>
     ["get", "patch"].map((verb) => ({ group: "apps", resource, verb, namespace: spec.namespace })),

@@ -49,12 +49,12 @@ export async function connectionProblems(tls: TlsPort | undefined, change: Trust
   if (atEnd.length > 0 || !live || (!adds && mixed === union(settled))) return atEnd;
 
   const material = await live.server();
-  const present = material && { server: { path: leaves.server?.path ?? casPath, material } };
-  const works = present && (await tryWith(live.bundle, present, "")).length === 0;
+  const current = material && { server: { path: leaves.server?.path ?? casPath, material } };
+  const works = current && (await tryWith(live.bundle, current, "")).length === 0;
   const both = " while the old and the new CAs are trusted";
   return [
     ...(works || adds ? await tryWith(mixed, leaves, both) : []),
-    ...(works && adds ? await tryWith(mixed, present, ` that members serve now${both}`) : []),
+    ...(works && adds ? await tryWith(mixed, current, ` that members serve now${both}`) : []),
   ];
 }
 

@@ -61,8 +61,8 @@ export async function unusedSecrets(
 ): Promise<CertificateSecret[]> {
   const { namespace } = spec;
   // A user without these permissions, which a cluster without TLS does not need, cannot have created such a Secret.
-  const rights = ["list", "delete"].map((verb) => ({ group: "", resource: "secrets", verb, namespace }));
-  if ((await ports.kube.missingRights(rights)).length > 0) return [];
+  const permissions = ["list", "delete"].map((verb) => ({ group: "", resource: "secrets", verb, namespace }));
+  if ((await ports.kube.missingPermissions(permissions)).length > 0) return [];
   const used = [spec, previous].flatMap((each) => ownCertificates(each?.tls)).map(({ secretName }) => secretName);
   const components = previous ? (["seed", "certificate"] as const) : (["seed"] as const);
   const all = await ports.kube.list("v1", "Secret", namespace, selectorOf(clusterLabels(spec)));

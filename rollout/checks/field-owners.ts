@@ -93,11 +93,11 @@ export function reclaimed(object: KubeObject): ManagedFields[] {
 export function sharedManagers(workload: KubeObject): ManagedFields[] | undefined {
   const added = (entry: ManagedFields): boolean =>
     REPLACEABLE_MANAGERS.test(entry.manager) && at(entry.fieldsV1, ...TEMPLATE) !== undefined && !hasCopied(entry);
-  const present = managersOf(workload);
-  let entries = present;
+  const current = managersOf(workload);
+  let entries = current;
   if (entries.some(added)) entries = handOver(workload, entries, added, KEPT, [TEMPLATE]);
   if (entries.some(hasCreated)) entries = handOver(workload, entries, hasCreated, OURS, [["f:metadata"], ["f:spec"]]);
-  return entries === present ? undefined : entries.filter(({ fieldsV1 }) => Object.keys(fieldsV1).length > 0);
+  return entries === current ? undefined : entries.filter(({ fieldsV1 }) => Object.keys(fieldsV1).length > 0);
 }
 
 /** Writes the result of `sharedManagers`, without changing any field's value. */

@@ -18,12 +18,12 @@ export function handOver(
   successor: Pick<ManagedFields, "manager" | "operation">,
   paths: string[][],
 ): ManagedFields[] {
-  const present = entries.find(
+  const current = entries.find(
     ({ manager, operation }) => manager === successor.manager && operation === successor.operation,
   );
-  const fieldsV1 = structuredClone(present?.fieldsV1 ?? {});
+  const fieldsV1 = structuredClone(current?.fieldsV1 ?? {});
   const others = entries
-    .filter((entry) => entry !== present)
+    .filter((entry) => entry !== current)
     .map((entry) => {
       if (!givers(entry)) return entry;
       const left = structuredClone(entry.fieldsV1);

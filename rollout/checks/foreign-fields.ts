@@ -61,15 +61,15 @@ export function keepingManagers(
   wanted: KubeObject,
   written: string[] = [],
 ): ManagedFields[] | undefined {
-  const present = managersOf(live);
+  const current = managersOf(live);
   const isTaken = ({ manager, subresource }: ManagedFields): boolean =>
     REPLACEABLE_MANAGERS.test(manager) && !subresource;
   const isKept = ({ manager }: ManagedFields): boolean => manager === KEPT.manager;
-  let entries = present;
+  let entries = current;
   const move = (giver: (entry: ManagedFields) => boolean, successor: NextManager, paths: string[][]): void => {
     if (paths.length > 0) entries = handOver(live, entries, giver, successor, paths);
   };
-  for (const entry of present.filter(isTaken)) {
+  for (const entry of current.filter(isTaken)) {
     // In a copy of our object, such as one from a restore, keys that have since been removed from the config are still
     // ours.
     const isOurs = ([part, , key = ""]: string[]): boolean =>
@@ -78,10 +78,10 @@ export function keepingManagers(
     move(({ manager, operation }) => manager === entry.manager && operation === entry.operation, KEPT, foreign);
   }
   // Once the config sets a field, we own it, so that removing it from the config removes it from the object.
-  const kept = leavesOf(present.find(isKept)?.fieldsV1 ?? {});
+  const kept = leavesOf(current.find(isKept)?.fieldsV1 ?? {});
   const claimed = kept.filter((path) => isSet(path, wanted));
   move(isKept, CREATOR, claimed);
-  return entries === present ? undefined : entries.filter(({ fieldsV1 }) => Object.keys(fieldsV1).length > 0);
+  return entries === current ? undefined : entries.filter(({ fieldsV1 }) => Object.keys(fieldsV1).length > 0);
 }
 
 type NextManager = Pick<ManagedFields, "manager" | "operation">;

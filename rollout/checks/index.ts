@@ -34,28 +34,28 @@ export {
   type OwnerClaim,
   refuseForeign,
 } from "./ownership";
+export {
+  assertPermissions,
+  assertSecretPermissions,
+  mayOnlyRead,
+  missingPermissionsProblem,
+  otherClassProblems,
+  volumePermissionsProblems,
+} from "./permissions";
 export { placementWarnings } from "./placement";
-export { checkFormerPolicy, checkPolicy, readPolicy } from "./placement-policy";
+export { checkPolicy, checkPreviousPolicy, readPolicy } from "./placement-policy";
 export { checkPodObjects } from "./pod-objects";
 export { admittedMemberPod, tryPods } from "./pods";
 export { predictTrustExpiry } from "./predicted-trust-expiry";
 export { awaitPrerequisites, checkPrerequisites, isNeededLater, missingPrerequisites } from "./prerequisites";
 export { checkReplacement } from "./replacement";
-export {
-  assertPermissions,
-  assertSecretPermissions,
-  mayOnlyRead,
-  missingRightsProblem,
-  otherClassProblems,
-  volumeRightsProblems,
-} from "./rights";
 export { checkRestoreSource } from "./snapshot-place";
 export { spreadNotes } from "./spread";
 export { assertCorrectContext, deletedWorkloadNote, findTraces, isGone, wrongContextProblem } from "./traces";
 export {
-  formerCertificateNotes,
   holdsUntil,
   type LeafTerm,
+  previousCertificateNotes,
   trustExpiryNote,
   unrenewedNote,
   WARN_MS,

@@ -3,8 +3,8 @@ import { CERT_MANAGER, OWNER } from "../../manifests";
 import { issueDeadlineMs, notReady } from "../certificates";
 import { FatalError, type KubeCluster } from "../cluster";
 import type { KubePorts } from "../ports";
-import { noCertManager, outageText, ownIssuerRights, toleratedOutages } from "../sources";
-import { missingRightsProblem } from "./rights";
+import { noCertManager, outageText, ownIssuerPermissions, toleratedOutages } from "../sources";
+import { missingPermissionsProblem } from "./permissions";
 
 /**
  * Problems that prevent creating an issuer. `path`: its location in the config. `isIssued`: its CA does not need signing
@@ -19,10 +19,10 @@ export async function ownIssuerProblems(
   const { namespace } = issuer;
   const [isServed, missing] = await Promise.all([
     kube.serves(CERT_MANAGER, "Certificate"),
-    kube.missingRights(ownIssuerRights(issuer)),
+    kube.missingPermissions(ownIssuerPermissions(issuer)),
   ]);
   if (!isServed) return [noCertManager(path || "kind")];
-  const lacking = missingRightsProblem(namespace, missing);
+  const lacking = missingPermissionsProblem(namespace, missing);
   if (lacking) return [lacking];
   return isIssued ? [] : missingParent(kube, issuer, path);
 }

@@ -12,7 +12,7 @@ export interface OwnerClaim {
    */
   owner: string;
   /** The owner that the last update wrote. Releases without ids wrote only the stack's name. */
-  formerOwner?: string;
+  previousOwner?: string;
   /** The current owner from which the user wants to adopt the cluster: the whole text, or its id. */
   adopt?: string;
 }
@@ -30,11 +30,11 @@ export class ForeignOwner extends Refusal {
 const idOf = (owner: string) => owner.split(" ")[1];
 const stackOf = (owner: string) => owner.split(" ")[0]!;
 
-export function isOurs(live: string, { owner, formerOwner }: OwnerClaim): boolean {
+export function isOurs(live: string, { owner, previousOwner }: OwnerClaim): boolean {
   const id = idOf(live);
-  if (id !== undefined) return id === idOf(owner) || live === formerOwner;
+  if (id !== undefined) return id === idOf(owner) || live === previousOwner;
   // The annotation was written by a release without ids.
-  return live === formerOwner || live === stackOf(owner);
+  return live === previousOwner || live === stackOf(owner);
 }
 
 export function isHandedOver(live: string, { adopt }: OwnerClaim): boolean {

@@ -74,15 +74,15 @@ async function policyFaults(
 }
 
 /** A member is replaced before the workload changes, so its pod is created under the old policy. */
-export async function checkFormerPolicy(cluster: KubeCluster): Promise<string[]> {
+export async function checkPreviousPolicy(cluster: KubeCluster): Promise<string[]> {
   const { spec } = cluster;
   const value = spec.workload.podPlacementPolicy;
-  const former = value && (await livePolicy(cluster));
-  if (former === value) return [];
-  const before = cluster.withSpec({ ...spec, workload: { ...spec.workload, podPlacementPolicy: former } });
+  const previous = value && (await livePolicy(cluster));
+  if (previous === value) return [];
+  const before = cluster.withSpec({ ...spec, workload: { ...spec.workload, podPlacementPolicy: previous } });
   const fault = (await policyFaults(before, { makesPods: true, restores: false })).find(({ refuses }) => refuses);
   if (!fault) return [];
-  const rule = `the member would still be replaced under "${former}": ${fault.rule}`;
+  const rule = `the member would still be replaced under "${previous}": ${fault.rule}`;
   return refuseOrWarn(spec, "placementPolicy", [
     {
       code: "ETCD_POD_REJECTED",

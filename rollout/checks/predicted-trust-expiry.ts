@@ -15,14 +15,14 @@ export function predictTrustExpiry(
   terms: LeafTerm[],
   { issued, restarted }: Renewals,
 ): string | undefined {
-  const present = holdsUntil(terms)?.at;
+  const current = holdsUntil(terms)?.at;
   const kept = terms.filter(
     ({ alias, loaded, isHeld }) => !issued.includes(alias) && !isHeld && !(loaded && restarted.includes(loaded.by)),
   );
   const coming = issued.map((alias) => shortestTerms(spec, alias, terms, ports.clock.now()));
-  if (present === undefined || coming.includes(undefined)) return undefined;
-  const stays = holdsUntil([...kept, ...coming.flatMap((each) => each ?? [])])?.at === present;
-  return stays ? new Date(present).toISOString() : undefined;
+  if (current === undefined || coming.includes(undefined)) return undefined;
+  const stays = holdsUntil([...kept, ...coming.flatMap((each) => each ?? [])])?.at === current;
+  return stays ? new Date(current).toISOString() : undefined;
 }
 
 /**

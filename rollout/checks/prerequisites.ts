@@ -4,8 +4,8 @@ import { issueDeadlineMs } from "../certificates";
 import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
 import { expected } from "../ports";
 import { sourceOf } from "../sources";
+import { checkPermissions } from "./permissions";
 import { missingPolicy } from "./placement-policy";
-import { checkRights } from "./rights";
 import { checkBackupPlace } from "./snapshot-place";
 
 /**
@@ -16,8 +16,8 @@ export async function checkPrerequisites(cluster: KubeCluster, previous?: EtcdSp
   const { spec } = cluster;
   await cluster.ports.kube.ping();
   // Removing TLS or changing the certificate source also requires permissions for the old objects.
-  const rights = await checkRights(cluster, previous?.tls);
-  if (rights.length > 0) return rights;
+  const permissions = await checkPermissions(cluster, previous?.tls);
+  if (permissions.length > 0) return permissions;
   return [
     ...(await checkWorkloadKind(cluster)),
     ...(await checkMonitoring(cluster)),

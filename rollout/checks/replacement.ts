@@ -25,13 +25,13 @@ export function checkReplacement(
   live: LiveWorkload,
   previous: EtcdSpec | undefined,
 ): CodedProblem[] {
-  const present = withTemplateStorage(spec, live);
+  const existing = withTemplateStorage(spec, live);
   // Pulumi keeps the volume claim template with which it created the workload. Without that state, it would apply the
   // spec's.
-  const other = previous ? undefined : otherStorage(spec, live, present.storage);
+  const other = previous ? undefined : otherStorage(spec, live, existing.storage);
   if (other) return [other];
   // None of these fields depends on the stage. The plain stage needs no certificates.
-  const rendered = renderWorkload(present, { stage: PLAIN }).spec as Record<string, unknown>;
+  const rendered = renderWorkload(existing, { stage: PLAIN }).spec as Record<string, unknown>;
   const current = (live.object.spec ?? {}) as Record<string, unknown>;
   const differing = FIXED_FIELDS.filter((field) => !contains(current[field], rendered[field]));
   if (differing.length === 0) return [];

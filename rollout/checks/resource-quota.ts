@@ -13,11 +13,11 @@ export async function quotaSumProblems(cluster: KubeCluster, pod: PodResources |
   const all = (await readQuotas(cluster)) ?? [];
   const quotas = all.filter((quota) => !quota.spec?.scopes?.length && !quota.spec?.scopeSelector);
   if (quotas.length === 0) return [];
-  const [present, sizes] = await Promise.all([presentPods(cluster), missingClaims(cluster)]);
+  const [current, sizes] = await Promise.all([currentPods(cluster), missingClaims(cluster)]);
   // Members that will be removed are restarted first, so they count too.
-  const members = Math.max(spec.replicas, present.length);
+  const members = Math.max(spec.replicas, current.length);
   const forPods = (key: string): number =>
-    pod ? members * usage(pod, key) - sum(present.map((each) => usage(each, key))) : 0;
+    pod ? members * usage(pod, key) - sum(current.map((each) => usage(each, key))) : 0;
   const more = (key: string): number => forPods(key) + sum(sizes.map((size) => claimUsage(size, key)));
   return quotas.flatMap(({ metadata, status: { hard = {}, used = {} } = {} }) =>
     Object.entries(hard).flatMap(([key, limit]) => {
@@ -42,7 +42,7 @@ function keysFor(key: string): string {
   return /(pods|claims)$/.test(key) ? "etcd:replicas" : "etcd:resources or etcd:replicas";
 }
 
-async function presentPods(cluster: KubeCluster): Promise<PodResources[]> {
+async function currentPods(cluster: KubeCluster): Promise<PodResources[]> {
   const names = (await cluster.allPods()).map(({ ordinal }) => memberName(cluster.spec, ordinal));
   const pods = await Promise.all(names.map((name) => cluster.get("v1", "Pod", name)));
   return pods.flatMap((pod) => (pod ? [pod.spec as PodResources] : []));

@@ -53,14 +53,14 @@ async function noteOf(
   const { place, members, counts } = failureDomain;
   const full = [...counts].filter(([, count]) => count > members.length - 2).map(([each]) => each);
   const placeOf = (node: KubeObject): string | undefined => (kind === "zone" ? zoneOf(node) : node.metadata.name);
-  const hasRoom = (node: KubeObject): boolean =>
+  const hasSpace = (node: KubeObject): boolean =>
     ![undefined, ...full].includes(placeOf(node)) && takesMembers(node, spec.pod);
   // This runs in every preview, and the list can be long, so let the API server filter it, and stop at the first match.
   const labels = [
     ...Object.entries(spec.pod?.nodeSelector ?? {}).map(([key, value]) => `${key}=${value}`),
     ...(kind === "zone" ? [ZONE, `${ZONE} notin (${full.join()})`] : []),
   ];
-  const node = (await ports.kube.list("v1", "Node", undefined, labels.join(), undefined, hasRoom)).find(hasRoom);
+  const node = (await ports.kube.list("v1", "Node", undefined, labels.join(), undefined, hasSpace)).find(hasSpace);
   if (!node) return undefined;
   const other = placeOf(node);
   return [

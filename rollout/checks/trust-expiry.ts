@@ -150,7 +150,7 @@ export function withCopies(leaves: LeafTerm[], copied: LeafAlias[] = []): LeafTe
 }
 
 /** Notes on the certificates that applications outside of the namespace may still have. */
-export function formerCertificateNotes(leaves: LeafTerm[], now: number): string[] {
+export function previousCertificateNotes(leaves: LeafTerm[], now: number): string[] {
   return leaves.flatMap(({ loaded: { by, formerEnds = 0 } = {} }) =>
     formerEnds > now
       ? `${by} has a renewed certificate, which no pod of the namespace mounts. If it still uses the previous one, restart it with the new files before ${moment(formerEnds)}`

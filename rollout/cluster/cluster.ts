@@ -153,7 +153,7 @@ export class Cluster<P extends Ports = Ports> {
   }
 
   async address(pod: LivePod): Promise<MemberAddress> {
-    const scheme = clientScheme(stageOf(pod.presentAnnotations ?? pod.annotations));
+    const scheme = clientScheme(stageOf(pod.currentAnnotations ?? pod.annotations));
     return {
       ...this.podAddress(pod),
       scheme,

@@ -13,7 +13,6 @@ export { blamedIn, CORRUPT, type Corruption, corruptionText, readCorruption } fr
 export { isBeingDeleted } from "./deletion";
 export { AUTH_PATH, makeSecret, ROOT, readUser, readVersionedUser, showsCertificates } from "./etcd-user";
 export { eventsOf } from "./events";
-export { hasFormerPassword } from "./former-password";
 export { belongsToOtherInstance, instanceOf, markInstance } from "./instances";
 export { Journal, type RestartRecord, type UpdateRecord } from "./journal";
 export { runningUpdate, withLease } from "./lease";
@@ -22,6 +21,7 @@ export { managersOf } from "./managers";
 export { isMigrated, MIGRATION_MANAGER, oldWorkload, recordMigration } from "./migration";
 export { hasKubernetes, type KubeObservation, type Observation, observe, votersOf, withFirstMember } from "./observe";
 export { leaseName, platformPorts } from "./platform-ports";
+export { hasFormerPassword } from "./previous-password";
 export { codeOf, Refusal, refuse } from "./refusal";
 export { type Replacement, type ReplacementRecord, readReplacement, writeReplacement } from "./replacement";
 export { MADE_FOR } from "./secrets";

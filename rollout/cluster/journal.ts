@@ -106,10 +106,10 @@ export class Journal {
   /** Called with the leader each time the members agree on one. */
   leads(member: string | undefined): void {
     const { leaders } = this.timeline;
-    const former = leaders.at(-1)?.member;
-    if (member === undefined || former === member) return;
+    const previous = leaders.at(-1)?.member;
+    if (member === undefined || previous === member) return;
     leaders.push({ member, since: new Date(this.ports.clock.now()).toISOString() });
-    if (former !== undefined) this.tell("LeaderMoved", `${member} leads instead of ${former}`);
+    if (previous !== undefined) this.tell("LeaderMoved", `${member} leads instead of ${previous}`);
   }
 
   succeeded(operation: OperationKind): void {

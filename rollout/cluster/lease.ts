@@ -158,8 +158,8 @@ class Lease {
 
 /** Makes every method except plain reads check the Lease first. */
 function guard<P extends Ports>(ports: P, lease: Lease): P {
-  const present = Object.entries(ports).filter(([name]) => name in PLAIN_READS);
-  const all = present.map(([name, port]) => [
+  const current = Object.entries(ports).filter(([name]) => name in PLAIN_READS);
+  const all = current.map(([name, port]) => [
     name,
     guarded(port, PLAIN_READS[name as keyof typeof PLAIN_READS], lease),
   ]);

@@ -5,7 +5,7 @@ import type { HostsPorts, KubePort, KubePorts, PlatformPorts, Ports } from "../p
 import { platformPorts } from "./platform-ports";
 
 /** Hides the differences between Kubernetes and hosts from the code that serves both. */
-export interface Platform extends PlatformPorts, Pick<KubePort, "missingRights"> {
+export interface Platform extends PlatformPorts, Pick<KubePort, "missingPermissions"> {
   words: Words;
   lostDataCode: FailureCode;
   /** Whether a controller starts a member that is missing. */
@@ -50,7 +50,7 @@ function onKubernetes(ports: KubePorts, spec: EtcdSpec): Platform {
     prerequisites: { name: "the objects that this program creates for the cluster", code: "ETCD_PREREQUISITE_MISSING" },
     object: (apiVersion, kind, name) => kube.get(apiVersion, kind, spec.namespace, name),
     release: () => kube.release(),
-    missingRights: (rights) => kube.missingRights(rights),
+    missingPermissions: (permissions) => kube.missingPermissions(permissions),
     keepAlive: () => kube.pods(spec),
     words: {
       ...volumeWords(false),
@@ -75,7 +75,7 @@ function onHosts(ports: HostsPorts, spec: EtcdSpec): Platform {
     prerequisites: { name: "the hosts that this program creates", code: "ETCD_HOST_UNREACHABLE" },
     object: async () => undefined,
     release: async () => undefined,
-    missingRights: async () => [],
+    missingPermissions: async () => [],
     keepAlive: () => ports.lock.read(spec),
     words: {
       ...volumeWords(true),

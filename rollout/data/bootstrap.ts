@@ -151,6 +151,7 @@ export async function forgetCluster(cluster: KubeCluster): Promise<void> {
 /** The pods of an update's Jobs would hold their volumes for hours. A user who may not delete Jobs has not created any. */
 async function deleteJobs({ ports: { kube }, spec }: KubeCluster): Promise<void> {
   const { namespace } = spec;
-  if ((await kube.missingRights([{ group: "batch", resource: "jobs", verb: "delete", namespace }])).length > 0) return;
+  if ((await kube.missingPermissions([{ group: "batch", resource: "jobs", verb: "delete", namespace }])).length > 0)
+    return;
   for (const name of [backupJobName(spec), restoreJobName(spec)]) await kube.delete("batch/v1", "Job", namespace, name);
 }

@@ -50,8 +50,8 @@ export async function readClaims(cluster: KubeCluster): Promise<MemberClaim[]> {
 }
 
 /** The ordinals of the members that an update to this spec keeps. */
-export function keptOrdinals({ spec: present }: KubeCluster, { replicas }: EtcdSpec): number[] {
-  return Array.from({ length: Math.min(present.replicas, replicas) }, (_, ordinal) => ordinal);
+export function keptOrdinals({ spec: current }: KubeCluster, { replicas }: EtcdSpec): number[] {
+  return Array.from({ length: Math.min(current.replicas, replicas) }, (_, ordinal) => ordinal);
 }
 
 /** False for an unknown size, which is no reason to act. */

@@ -1,7 +1,7 @@
 import type { CodedProblem } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
-import type { Right } from "../ports";
+import type { RbacPermission } from "../ports";
 
 const API_VERSION = "storage.k8s.io/v1";
 const DEFAULT_MARKS = [
@@ -25,8 +25,10 @@ export async function missingClass(
   className: string | undefined,
 ): Promise<CodedProblem[]> {
   if (className === "") return [];
-  const rights = ["get", "list"].map((verb): Right => ({ group: "storage.k8s.io", resource: "storageclasses", verb }));
-  const forbidden = (await kube.missingRights(rights)).map(({ verb }) => verb);
+  const permissions = ["get", "list"].map(
+    (verb): RbacPermission => ({ group: "storage.k8s.io", resource: "storageclasses", verb }),
+  );
+  const forbidden = (await kube.missingPermissions(permissions)).map(({ verb }) => verb);
   if (className !== undefined)
     if (forbidden.includes("get") || (await kube.get(API_VERSION, "StorageClass", undefined, className))) return [];
   const all = forbidden.includes("list") ? undefined : await kube.list(API_VERSION, "StorageClass", undefined);

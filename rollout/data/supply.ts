@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { claimFromTemplate, type KubeCluster, type KubeObservation } from "../cluster";
-import { type LiveWorkload, type Right, tolerate } from "../ports";
+import { type LiveWorkload, type RbacPermission, tolerate } from "../ports";
 import { hasStaticVolume, isLess, keptOrdinals, type Pvc, readClaim } from "./claim";
 import { classOf, nextStorage } from "./volume-class";
 
@@ -14,11 +14,11 @@ export interface Supply {
   retains?: boolean;
 }
 
-const GET_CLASS: Right = { group: "storage.k8s.io", resource: "storageclasses", verb: "get" };
-export const LIST_VOLUMES: Right = { group: "", resource: "persistentvolumes", verb: "list" };
+const GET_CLASS: RbacPermission = { group: "storage.k8s.io", resource: "storageclasses", verb: "get" };
+export const LIST_VOLUMES: RbacPermission = { group: "", resource: "persistentvolumes", verb: "list" };
 
-export async function may({ ports }: KubeCluster, ...rights: Right[]): Promise<boolean> {
-  return (await ports.kube.missingRights(rights)).length === 0;
+export async function may({ ports }: KubeCluster, ...permissions: RbacPermission[]): Promise<boolean> {
+  return (await ports.kube.missingPermissions(permissions)).length === 0;
 }
 
 export async function readSupply(
@@ -72,10 +72,10 @@ export async function hasSpareVolume(
 export async function defaultClassNotes({ cluster, workload }: KubeObservation, spec: EtcdSpec): Promise<string[]> {
   if (!workload || nextStorage(workload, spec).className !== undefined) return [];
   const next = await defaultClass(cluster, workload);
-  const present = (await memberClaims(cluster)).map(classOf).find((className) => className !== next);
-  if (next === undefined || present === undefined) return [];
+  const current = (await memberClaims(cluster)).map(classOf).find((className) => className !== next);
+  if (next === undefined || current === undefined) return [];
   return [
-    `new volumes get the default StorageClass "${next}", while members have "${present}": to keep that, write it into etcd:storage.class`,
+    `new volumes get the default StorageClass "${next}", while members have "${current}": to keep that, write it into etcd:storage.class`,
   ];
 }
 

@@ -51,7 +51,7 @@ export async function usedVolumes(cluster: KubeCluster, from: number, pods: numb
   const { spec } = cluster;
   const isUsed = ({ scheme, left }: VolumeRecord) => left || scheme !== undefined;
   const claims = (await readMarks(cluster)).filter(({ ordinal }) => ordinal >= from && ordinal < spec.replicas);
-  const problem = ofFormerMembers(spec, claims.filter(isUsed), pods);
+  const problem = ofPreviousMembers(spec, claims.filter(isUsed), pods);
   return problem ? [problem] : [];
 }
 
@@ -96,13 +96,13 @@ export async function checkVolumes(cluster: KubeCluster): Promise<CodedProblem[]
   const { spec } = cluster;
   const all = await readMarks(cluster);
   const claims = all.filter(({ left }) => !left);
-  const former = all.filter(({ left, ordinal }) => left && ordinal < spec.replicas);
+  const previous = all.filter(({ left, ordinal }) => left && ordinal < spec.replicas);
   const problem =
     otherScheme(spec, claims) ??
     otherSize(spec, all) ??
     otherCluster(spec, claims) ??
     lostMajority(spec, claims) ??
-    ofFormerMembers(spec, former, 0);
+    ofPreviousMembers(spec, previous, 0);
   return problem ? [problem] : [];
 }
 
@@ -198,7 +198,7 @@ function lostMajority(spec: EtcdSpec, claims: VolumeRecord[]): CodedProblem | un
 }
 
 /** etcd does not start a new member on another member's data. */
-function ofFormerMembers(spec: EtcdSpec, claims: VolumeRecord[], pods: number): CodedProblem | undefined {
+function ofPreviousMembers(spec: EtcdSpec, claims: VolumeRecord[], pods: number): CodedProblem | undefined {
   if (claims.length === 0) return undefined;
   const remove = (what: string) => `\`kubectl -n ${spec.namespace} delete ${what}\``;
   // Kubernetes deletes a PVC only once no pod uses it.

@@ -22,10 +22,10 @@ export function argumentsBlock(program: Record<string, unknown>, edits: Argument
 function apply(root: Node, [path, value, when]: ArgumentEdit): void {
   const key = path.at(-1) as string;
   const parent = path.slice(0, -1).reduce<Node>((node, step, index) => childOf(node, step, path[index + 1]!), root);
-  const present = parent[key];
-  if (when === "unless set" && present != null) return;
+  const current = parent[key];
+  if (when === "unless set" && current != null) return;
   const copy = value instanceof Code ? value : structuredClone(value);
-  parent[key] = Array.isArray(present) && Array.isArray(copy) ? [...new Set([...present, ...copy])] : copy;
+  parent[key] = Array.isArray(current) && Array.isArray(copy) ? [...new Set([...current, ...copy])] : copy;
 }
 
 function childOf(node: Node, step: ArgumentEdit[0][number], next: ArgumentEdit[0][number]): Node {

@@ -29,10 +29,10 @@ export async function handedProblems(ports: HostsPorts, { spec, ca, leaves }: Ha
       if (!leafProblem(spec, asked, leaf, ca, now)) return [];
       // Only missing names can be tolerated. Later checks report hosts that do not answer.
       const isUnusable = leafProblem(spec, { ...asked, dnsNames: [], ipAddresses: [] }, leaf, ca, now);
-      const present = isUnusable
+      const current = isUnusable
         ? leaf
         : await ports.certificates.leaf(spec, asked.secretName).catch(tolerate(...ANY_FAILURE));
-      const fault = leafProblem(spec, present ? namesInUse(spec, asked, present, leaf) : asked, leaf, ca, now);
+      const fault = leafProblem(spec, current ? namesInUse(spec, asked, current, leaf) : asked, leaf, ca, now);
       return fault ? [{ code: "ETCD_CERTIFICATE_UNUSABLE", path, ...fault }] : [];
     });
   return (await Promise.all(found)).flat();
@@ -42,14 +42,14 @@ export async function handedProblems(ports: HostsPorts, { spec, ca, leaves }: Ha
  * The names required of the certificate that replaces a running member's: the names that members and snapshots connect
  * to, plus any other requested names that the current certificate has.
  */
-export function namesInUse(spec: EtcdSpec, asked: LeafSpec, present: HandedLeaf, next: HandedLeaf): LeafSpec {
+export function namesInUse(spec: EtcdSpec, asked: LeafSpec, current: HandedLeaf, next: HandedLeaf): LeafSpec {
   const { tls, hosts, backup } = spec;
   const needed = [
     ...hosts!.members.map(({ address }) => address),
     ...(tls!.peer || tls!.client.allowedNames ? [ownMemberName(spec)] : []),
     ...(backup ? ["127.0.0.1"] : []),
   ];
-  const [before, after] = [namesOfLeaf(present), namesOfLeaf(next)];
+  const [before, after] = [namesOfLeaf(current), namesOfLeaf(next)];
   const isLacking = (name: string): boolean =>
     (needed.includes(name) || coversName(before, name)) && !coversName(after, name);
   return { ...asked, dnsNames: asked.dnsNames.filter(isLacking), ipAddresses: asked.ipAddresses.filter(isLacking) };

@@ -1,16 +1,16 @@
 export { close, type HostsRequest, type HostsWork, handOverLeaves, install, takeOwnership } from "./actions";
+export { checkHosts } from "./adoption";
 export { isForming } from "./bootstrap";
 export { endingChains, keptOldCa } from "./chains";
 export { destroyHosts } from "./destroy";
-export { formerCertificateWarnings } from "./former-certificates";
 export { checkGivenCertificates, handedProblems } from "./handed";
 export { assertHostsAnswer, blameLostData, memberTroubles } from "./health";
 export { afterMembershipChange, endAfterMembershipChange } from "./membership-change";
 export { PAUSE_IS_SET, withOldServer } from "./pause";
 export { type ClusterPresence, readPresence } from "./presence";
+export { previousCertificateWarnings } from "./previous-certificates";
 export { installFiles } from "./provision";
 export { settleHosts, uninstallDropped } from "./release";
 export { schedule, toolProblems } from "./schedule";
 export { rescueStranded } from "./stranded";
-export { checkHosts } from "./takeover";
 export { type HandedLeaf, withCas } from "./tls";

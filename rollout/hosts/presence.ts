@@ -127,9 +127,9 @@ function lossProblems(claim: HostsClaim, facts: HostFacts[]): CodedProblem[] {
 
 /** Data of members that no update has seen yet belongs to the new cluster. */
 function discardProblems({ discardData }: HostsClaim, facts: HostFacts[]): CodedProblem[] {
-  const former = facts.filter((host) => host.hasData && (isClosed(host) || host.kept));
-  if (former.length === 0) return [];
-  const rule = `is only for a cluster that has lost all data, but there is data on ${namesOf(former)}`;
+  const previous = facts.filter((host) => host.hasData && (isClosed(host) || host.kept));
+  if (previous.length === 0) return [];
+  const rule = `is only for a cluster that has lost all data, but there is data on ${namesOf(previous)}`;
   return [codedProblem("ETCD_HOST_MISMATCH", "discardData", discardData, rule, "Leave it out")];
 }
 

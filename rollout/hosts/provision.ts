@@ -42,7 +42,7 @@ export const installFiles: Action<HostsWork> = {
     const { spec, ports } = cluster;
     const stopsAll = ledger.restoring !== undefined || dueSource({ due }) !== undefined;
     const isBare = presence.start === "restore" || (stopsAll && (await hasLostTls(observation, cluster)));
-    const { stage, ...tls } = await (isBare ? firstTemplate(work) : presentTemplate(observation, work));
+    const { stage, ...tls } = await (isBare ? firstTemplate(work) : currentTemplate(observation, work));
     await ports.members.setTemplate(renderStage({ spec, owner: request.owner, ...tls }, stage, true));
     await closeHosts(ports.hosts, spec, hostsToClose(spec, presence.facts, true));
   },
@@ -84,7 +84,7 @@ async function firstTemplate({ cluster, request }: HostsWork): Promise<Template>
 }
 
 /** New members start with the same settings as the others, even during a TLS change. */
-async function presentTemplate(observation: Observation, work: HostsWork): Promise<Template> {
+async function currentTemplate(observation: Observation, work: HostsWork): Promise<Template> {
   const { workload, liveTls: tls } = observation;
   const { cluster, request } = work;
   const { templateAnnotations } = workload!;
@@ -143,14 +143,14 @@ function outdatedHosts(
   const withData = pods.filter((pod) => work.presence.facts.some(({ name, hasData }) => name === pod.name && hasData));
   const tlsOf = ({ annotations }: LivePod): string =>
     JSON.stringify([stageOf(annotations), annotations[TRUST_REVISION]]);
-  const present = withData.filter(({ name }) => !coming.includes(name)).map(tlsOf);
-  if (present.length === 0) return [];
+  const current = withData.filter(({ name }) => !coming.includes(name)).map(tlsOf);
+  if (current.length === 0) return [];
   const hosts = cluster.spec.hosts!;
   const { unit, state, tls } = layoutOf(hosts);
   const rule = "still has the files of a previous member, and the cluster's TLS has changed since that member left";
   const fix = `Reinstall the machine. Or stop its service ${hosts.service}, delete ${unit}, ${state} and ${tls}, move the contents of ${hosts.dataDir} elsewhere, and run \`systemctl daemon-reload\``;
   return withData
-    .filter((pod) => !present.includes(tlsOf(pod)))
+    .filter((pod) => !current.includes(tlsOf(pod)))
     .map(({ name }) => codedProblem("ETCD_HOST_MISMATCH", `hosts[${name}]`, undefined, rule, fix));
 }
 

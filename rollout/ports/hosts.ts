@@ -64,15 +64,15 @@ export interface LostFolder {
 /** A value for one of the program's arguments. An object in the path selects the list entry with matching fields. */
 export type ArgumentEdit = [path: (string | number | Record<string, string>)[], value: unknown, when?: "unless set"];
 
-export interface TakeoverProblem extends CodedProblem {
+export interface AdoptionProblem extends CodedProblem {
   /** Argument changes that fix the problem, if any. */
   edits?: ArgumentEdit[];
 }
 
 /** What the adoption of running members keeps and changes. */
-export interface Takeover {
+export interface HostsAdoption {
   /** Why the members cannot be adopted as they are. */
-  problems: TakeoverProblem[];
+  problems: AdoptionProblem[];
   /** Lines for the preview: what stays the same, and which flags change. */
   notes: string[];
   /** Warnings about what the adoption does not keep. */
@@ -84,7 +84,7 @@ export interface Takeover {
 }
 
 /** A certificate that a host had before its adoption, and that other programs may still read. */
-export interface FormerCertificate {
+export interface PreviousCertificate {
   host: string;
   path: string;
   /** PEM. */
@@ -102,18 +102,18 @@ export interface HostsPort {
   /** Sets workload annotations that are not part of any template. Replaces those of the previous call. */
   annotate(annotations: Record<string, string>): Promise<void>;
   /** The member on a host that was removed from the config. Undefined if the host does not respond. */
-  formerPod(host: Pick<HostSpec, "name">): Promise<LivePod | undefined>;
+  previousPod(host: Pick<HostSpec, "name">): Promise<LivePod | undefined>;
   writeBootstrap(names: string[], data: Bootstrap): Promise<void>;
   writeOwner(names: string[], owner: string): Promise<void>;
   /** Writes each marker next to its member's data. */
   keep(marks: KeptData[]): Promise<void>;
   forgetKept(names: string[]): Promise<void>;
   /** Existing services and files that an installation would replace, or mix with its own. */
-  occupied(): Promise<TakeoverProblem[]>;
+  occupied(): Promise<AdoptionProblem[]>;
   /** Plans the adoption of members that somebody else set up. Undefined if there are none, or `adopt` is not set. */
-  takeover(spec: EtcdSpec): Promise<Takeover | undefined>;
+  adoption(spec: EtcdSpec): Promise<HostsAdoption | undefined>;
   /** The certificates in the directories from which an adopted member used to read its own certificates. */
-  formerCertificates?(): Promise<FormerCertificate[]>;
+  previousCertificates?(): Promise<PreviousCertificate[]>;
   /** Directories of certificates, CAs or the copied etcd binary that were deleted on a host whose member needs them. */
   lostFolders(): Promise<LostFolder[]>;
   /** Restores these directories from a remaining copy. */

@@ -31,7 +31,7 @@ export interface ApplyOptions {
 }
 
 /** A verb on a resource, such as `create` on `pods/eviction`. */
-export interface Right {
+export interface RbacPermission {
   /** API group; empty: the core group. */
   group: string;
   /** Plural, with its subresource: `pods/eviction`. */
@@ -99,7 +99,7 @@ export interface KubePort {
   /** Replaces the field managers of an object, unless it has changed since it was read. */
   setManagers(object: KubeObject, managers: ManagedFields[]): Promise<void>;
   /** Returns the permissions that the API server would deny. */
-  missingRights(rights: Right[]): Promise<Right[]>;
+  missingPermissions(permissions: RbacPermission[]): Promise<RbacPermission[]>;
   /** Whether the API server serves this kind (CRD present). */
   serves(apiVersion: string, kind: string): Promise<boolean>;
   workload(spec: EtcdSpec): Promise<LiveWorkload | undefined>;
@@ -227,7 +227,7 @@ export type Ports = KubePorts | HostsPorts;
  * waits poll them, and these calls renew the Lease.
  */
 export const PLAIN_READS = {
-  kube: ["ping", "release", "missingRights", "serves", "configMapData", "secretMaterial", "issuer", "tryEviction"],
+  kube: ["ping", "release", "missingPermissions", "serves", "configMapData", "secretMaterial", "issuer", "tryEviction"],
   etcd: [
     "status",
     "memberList",
@@ -244,7 +244,7 @@ export const PLAIN_READS = {
     "registeredUrls",
     "servedCertificate",
   ],
-  hosts: ["survey", "occupied", "takeover", "formerCertificates", "lostFolders", "formerPod"],
+  hosts: ["survey", "occupied", "adoption", "previousCertificates", "lostFolders", "previousPod"],
   snapshots: ["missingTools", "list", "trialPod"],
   members: ["ping"],
   certificates: ["leaf", "bundle"],

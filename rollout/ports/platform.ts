@@ -93,7 +93,7 @@ export interface LivePod {
   /** Whether the member's first process is running and has never been ready. */
   starting?: true;
   /** Only in a preview, after a planned restart: the annotations of the pod that is still running and answers calls. */
-  presentAnnotations?: Record<string, string>;
+  currentAnnotations?: Record<string, string>;
 }
 
 export interface SecretMaterial {

@@ -1,14 +1,14 @@
 import { type CodedProblem, type EtcdSpec, memberName, minorOf, minorsBetween, versionInTag } from "../../config";
 import type { KubeObject } from "../../manifests";
-import { missingRightsProblem } from "../checks";
+import { missingPermissionsProblem } from "../checks";
 import { type Cluster, isOnKubernetes, type Observation } from "../cluster";
 import { claimName, hasNoData, lostMember, PEER_SCHEME, withAdvice } from "../data";
 import { NO_SPACE } from "../members";
-import { type LivePod, type PublicStatus, type Right, tolerate } from "../ports";
+import { type LivePod, type PublicStatus, type RbacPermission, tolerate } from "../ports";
 import { hasImage, imageOf, isDown } from "../restarts";
 
 /** The permission that only a repair needs: while members reject each other, a PodDisruptionBudget allows no eviction. */
-export function repairRights({ namespace }: Pick<EtcdSpec, "namespace">): Right[] {
+export function repairPermissions({ namespace }: Pick<EtcdSpec, "namespace">): RbacPermission[] {
   return [{ group: "", resource: "pods", verb: "delete", namespace }];
 }
 
@@ -20,8 +20,11 @@ export function repairRights({ namespace }: Pick<EtcdSpec, "namespace">): Right[
 export async function repairProblems(observation: Observation): Promise<CodedProblem[]> {
   const { cluster } = observation;
   const { spec } = cluster;
-  const rights = missingRightsProblem(spec.namespace, await cluster.platform.missingRights(repairRights(spec)));
-  if (rights) return [rights];
+  const permissions = missingPermissionsProblem(
+    spec.namespace,
+    await cluster.platform.missingPermissions(repairPermissions(spec)),
+  );
+  if (permissions) return [permissions];
   const signs = await memberSigns(observation);
   if (signs.length === 0) return [];
   return [

@@ -2,7 +2,7 @@ import type { EtcdSpec } from "../../config";
 import { type KubeObject, PLAIN, stageOf, TEMPLATE_HASH, TRUST_REVISION } from "../../manifests";
 import type { Observation } from "../cluster";
 import type { LivePod } from "../ports";
-import { formerSettings, hashOf, isFailing, renderStage, sameStage } from "../restarts";
+import { hashOf, isFailing, previousSettings, renderStage, sameStage } from "../restarts";
 import { type Repair, repairRendering, repairStage } from "./find";
 
 /**
@@ -31,6 +31,6 @@ export function fallbackOf(
   const next = renderStage(rendering, stage, true);
   return observation.pods
     .filter((pod) => !isFailing(pod) && hasOtherSettings(pod) && isSafe(pod))
-    .map((pod) => formerSettings(history, pod, next))
+    .map((pod) => previousSettings(history, pod, next))
     .find((manifest) => manifest !== undefined);
 }

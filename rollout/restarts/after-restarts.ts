@@ -39,7 +39,7 @@ export function afterRestarts(
             ready: true,
             revision: workload.updateRevision,
             annotations: { ...pod.annotations, ...marks },
-            presentAnnotations: pod.presentAnnotations ?? pod.annotations,
+            currentAnnotations: pod.currentAnnotations ?? pod.annotations,
           },
     ),
   };

@@ -13,9 +13,9 @@ import { withAdvice } from "../data";
 import { remedyFor } from "../members";
 import { isFailure, type LivePod } from "../ports";
 import { FailureWatch, isDown, isFailing, isStuck } from "./down";
-import { formerTemplate, type History } from "./former-template";
+import { type History, previousTemplate } from "./previous-template";
+import { takeBack } from "./revert-repair";
 import { RollbackRestarter } from "./rollback-restarts";
-import { takeBack } from "./take-back";
 import { type LiveVersions, refuseNewerRelease } from "./versions";
 
 /** Members have been failing on the new template for so long that the update stops waiting. */
@@ -77,7 +77,7 @@ export class Rollback {
       );
     const failed = this.failures.definite(pods.filter((each) => each.revision === revision));
     const witness = failed.length > 0 && this.safeToGoBack(pods)?.witness;
-    if (witness && (this.history.previous?.hosts || formerTemplate(this.history, witness, this.next)))
+    if (witness && (this.history.previous?.hosts || previousTemplate(this.history, witness, this.next)))
       throw new CannotStart(this.cluster, failed);
   }
 
@@ -113,7 +113,7 @@ export class Rollback {
   private async wayBack(pods: LivePod[]): Promise<RollbackTarget | undefined> {
     const way = this.safeToGoBack(pods);
     if (!way) return undefined;
-    const manifest = formerTemplate(this.history, way.witness, this.next) ?? (await this.formerUnit(way.witness));
+    const manifest = previousTemplate(this.history, way.witness, this.next) ?? (await this.previousUnit(way.witness));
     return manifest && { ...way, manifest };
   }
 
@@ -133,11 +133,11 @@ export class Rollback {
   }
 
   /** A unit's hash may come from an older host list. Read with the previous config, a host reports if it has that unit. */
-  private async formerUnit({ uid }: LivePod): Promise<KubeObject | undefined> {
+  private async previousUnit({ uid }: LivePod): Promise<KubeObject | undefined> {
     const { previous } = this.history;
     if (!previous?.hosts) return undefined;
     const same = (await this.cluster.withSpec(previous).pods()).find((pod) => pod.uid === uid);
-    return same && formerTemplate(this.history, same, this.next);
+    return same && previousTemplate(this.history, same, this.next);
   }
 
   private withoutPod(pods: LivePod[]): string[] {

@@ -42,7 +42,7 @@ export class RollingRestarter {
   private workload: LiveWorkload | undefined;
   private last: RestartAction | undefined;
   /** The member that most recently handed over leadership. */
-  private formerLeader: string | undefined;
+  private previousLeader: string | undefined;
   /** The member whose new pod is ready. Its restart is complete when the whole cluster is healthy. */
   private restarted: { member: string; startedAt: number } | undefined;
 
@@ -216,7 +216,7 @@ export class RollingRestarter {
       if (problem) await this.handleFailingPods(await this.cluster.pods(), false);
       return problem ?? { done: undefined };
     });
-    this.formerLeader = member;
+    this.previousLeader = member;
     this.journal.note(rollingStep(this.plan.rolling, step), "RestartEtcdPods");
   }
 
@@ -276,7 +276,11 @@ export class RollingRestarter {
     const durationMs = Math.round(this.cluster.ports.clock.monotonic() - startedAt);
     const step = rollingStep(this.plan.rolling, { kind: "restart", member });
     const detail = `serving again after ${(durationMs / 1000).toFixed(1)} s`;
-    this.journal.note(step, "RestartEtcdPods", detail, { member, durationMs, wasLeader: this.formerLeader === member });
+    this.journal.note(step, "RestartEtcdPods", detail, {
+      member,
+      durationMs,
+      wasLeader: this.previousLeader === member,
+    });
     this.restarted = undefined;
     this.last = undefined;
   }

@@ -1,6 +1,6 @@
 import { early, type KubeCluster } from "../cluster";
 import { may } from "../data";
-import type { Right } from "../ports";
+import type { RbacPermission } from "../ports";
 
 /**
  * Returns undefined if the user lacks one of these optional permissions. The read and the permission check run in
@@ -8,9 +8,9 @@ import type { Right } from "../ports";
  */
 export async function ifAllowed<T>(
   cluster: KubeCluster,
-  rights: Right[],
+  permissions: RbacPermission[],
   read: () => Promise<T>,
 ): Promise<T | undefined> {
   const reading = early(read());
-  return (await may(cluster, ...rights)) ? reading : undefined;
+  return (await may(cluster, ...permissions)) ? reading : undefined;
 }

@@ -55,10 +55,10 @@ export async function awaitAddedPodObjects(cluster: Cluster, evenIfNew: boolean)
   const { template } = (workload?.object.spec ?? {}) as { template?: { spec: PodSpec & { containers: [] } } };
   const pod = { ...template?.spec, spec: { ...template?.spec }, sidecars: template?.spec.containers ?? [] };
   const idOf = ({ kind, name, keys = [] }: Reference): string => [kind, name, ...keys.map(({ key }) => key)].join();
-  const present = memberReferences({ ...cluster.spec, pod }).map(idOf);
+  const current = memberReferences({ ...cluster.spec, pod }).map(idOf);
   await awaitPodObjects(
     cluster,
-    wanted.filter((reference) => !present.includes(idOf(reference))),
+    wanted.filter((reference) => !current.includes(idOf(reference))),
   );
 }
 
@@ -71,11 +71,11 @@ async function problemsOf(cluster: KubeCluster, reference: Reference): Promise<C
     const rule = `there is no such ${kind} in ${place}, and a pod that names it does not start`;
     return [codedProblem("ETCD_PREREQUISITE_MISSING", path, name, rule, "Correct the name, or create it")];
   }
-  const present = Object.keys({ ...(object.data as object), ...(isVariable ? {} : (object.binaryData as object)) });
+  const current = Object.keys({ ...(object.data as object), ...(isVariable ? {} : (object.binaryData as object)) });
   const rule = `${kind} ${name} has no such key, and a pod that names it does not start`;
-  const fix = present.length > 0 ? `Add it, or write one that it has: ${present.join(", ")}` : "Add it";
+  const fix = current.length > 0 ? `Add it, or write one that it has: ${current.join(", ")}` : "Add it";
   return keys
-    .filter(({ key }) => !present.includes(key))
+    .filter(({ key }) => !current.includes(key))
     .map(({ path: at, key }) => codedProblem("ETCD_PREREQUISITE_MISSING", at, key, rule, fix));
 }
 

@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { may } from "../data";
-import type { Right } from "../ports";
+import type { RbacPermission } from "../ports";
 import { allowsNode, type NodeSelector } from "./selectors";
 
 export interface Taint {
@@ -19,7 +19,7 @@ interface SchedulingRules {
 
 const CORDON: Taint = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
 
-export const READ_NODES: Right[] = ["get", "list"].map((verb) => ({ group: "", resource: "nodes", verb }));
+export const READ_NODES: RbacPermission[] = ["get", "list"].map((verb) => ({ group: "", resource: "nodes", verb }));
 
 /** The ways in which a read of nodes can fail. */
 export const UNREAD = ["unreached", "forbidden", "not-found", "invalid", "other"] as const;

@@ -28,14 +28,14 @@ export function readQuotas(cluster: KubeCluster): Promise<Quota[] | undefined> {
  * The quotas that reject the `next` pod even after the `present` one is gone. Running pods may exceed a quota; new ones
  * may not.
  */
-export function exceededQuotas(quotas: Quota[], present: PodFields, next: PodFields): CodedProblem[] {
+export function exceededQuotas(quotas: Quota[], current: PodFields, next: PodFields): CodedProblem[] {
   return quotas
     .filter((quota) => covers(quota, next))
     .flatMap((quota) => {
       const { hard = {}, used = {} } = quota.status ?? {};
       return Object.entries(hard).flatMap(([key, limit]) => {
         const needed = usage(next, key);
-        const others = amount(used[key]) - (covers(quota, present) ? usage(present, key) : 0);
+        const others = amount(used[key]) - (covers(quota, current) ? usage(current, key) : 0);
         if (needed === 0 || others + needed <= amount(limit) + ROUNDING) return [];
         const [need, use, sum] = [needed, others, needed + others].map((value) => shownAmount(key, value));
         const { name, namespace } = quota.metadata;

@@ -46,9 +46,9 @@ export function requestedResources({ containers = [], initContainers = [], ...po
 }
 
 /** Without a dry run, the current pod shows what admission adds: sidecars, and the defaults of a LimitRange. */
-export function withAdditionsOf<T extends PodResources>(present: PodResources, template: T): T {
+export function withAdditionsOf<T extends PodResources>(current: PodResources, template: T): T {
   const merged = (list: "containers" | "initContainers"): Container[] => {
-    const [own = [], running = []] = [template[list], present[list]];
+    const [own = [], running = []] = [template[list], current[list]];
     const filled = own.map((container) => {
       const defaults = running.find(({ name }) => name === container.name)?.resources;
       const { requests, limits } = container.resources ?? {};

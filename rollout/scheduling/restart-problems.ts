@@ -84,13 +84,13 @@ function isServing({ running, ready, terminating }: LivePod): boolean {
 }
 
 /** The pod as admission would probably leave it. */
-function guessed(present: PodFields, template: PodFields): PodFields {
-  const { priority, tolerations = [] } = present;
+function guessed(current: PodFields, template: PodFields): PodFields {
+  const { priority, tolerations = [] } = current;
   const overhead =
-    template.runtimeClassName && template.runtimeClassName !== present.runtimeClassName ? undefined : present.overhead;
-  const inherited = present.priorityClassName === template.priorityClassName && { priority };
+    template.runtimeClassName && template.runtimeClassName !== current.runtimeClassName ? undefined : current.overhead;
+  const inherited = current.priorityClassName === template.priorityClassName && { priority };
   const added = { ...inherited, overhead, tolerations: [...tolerations, ...(template.tolerations ?? [])] };
-  return { ...withAdditionsOf(present, template), ...added } as PodFields;
+  return { ...withAdditionsOf(current, template), ...added } as PodFields;
 }
 
 /** Right before an eviction: why the member must keep running for now. `isEvicted`: whether budgets count. */

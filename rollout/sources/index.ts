@@ -1,11 +1,11 @@
 export { settledBundle, subjectOf } from "./cas";
-export { OBJECT, ownIssuerRights } from "./cert-manager-rights";
+export { OBJECT, ownIssuerPermissions } from "./cert-manager-permissions";
 export { comingWrite, type Write } from "./coming-write";
 export { hasEndingAnchor } from "./ending-chain";
 export { givenFiles } from "./given-files";
 export { assertGivenSecrets, copyGiven, readGiven, wantedCopy } from "./given-secrets";
 export { assertPermittedNames, caSecretOf, learnCa, peekCa, peekIssuer } from "./issuer-ca";
-export { type IssuerOutage, isAmong, issuerOutages, outageText, presentCa, toleratedOutages } from "./issuer-outage";
+export { currentCa, type IssuerOutage, isAmong, issuerOutages, outageText, toleratedOutages } from "./issuer-outage";
 export { noCertManager } from "./issuer-problems";
 export { issuerPath, issuersOf } from "./issuers";
 export { deleteProbes, hasProbes, issueOnce } from "./probes";

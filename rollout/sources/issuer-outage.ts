@@ -49,7 +49,7 @@ export async function keptCertificates(cluster: KubeCluster): Promise<LeafSpec[]
 }
 
 /** Stands in for the CA of an unavailable issuer: returns the CAs of the certificates that it has already issued (PEM). */
-export async function presentCa(cluster: KubeCluster, ref: IssuerRef): Promise<string> {
+export async function currentCa(cluster: KubeCluster, ref: IssuerRef): Promise<string> {
   const trusted = certificatesOf((await readBundle(cluster)) ?? "").map(String);
   const cas = certificatesFrom(cluster.spec, ref).map(async ({ secretName }) => {
     const material = await cluster.secret(secretName);
@@ -73,10 +73,10 @@ async function isAsRequested(cluster: KubeCluster, { alias }: LeafSpec, previous
   const specIn = (spec: EtcdSpec): KubeObject["spec"] =>
     renderCertificates(spec).find(({ metadata }) => metadata.name === name)?.spec;
   const live = await cluster.get(CERT_MANAGER, "Certificate", name);
-  const [wanted, former] = [specIn(cluster.spec), previous && specIn(previous)];
+  const [wanted, old] = [specIn(cluster.spec), previous && specIn(previous)];
   if (!live || !isReady(live) || !contains(live.spec, wanted)) return false;
   // A field that was removed from the config is still in the live object.
-  return !former || contains(wanted, former) || !contains(live.spec, former);
+  return !old || contains(wanted, old) || !contains(live.spec, old);
 }
 
 async function isUsable(cluster: KubeCluster, leaf: LeafSpec): Promise<boolean> {

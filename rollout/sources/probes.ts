@@ -3,7 +3,7 @@ import type { EtcdSpec, IssuerRef, LeafSpec } from "../../config";
 import { CERT_MANAGER, type KubeObject, renderCertificate } from "../../manifests";
 import { awaitCertificate, NO_FAILURE } from "../certificates";
 import type { KubeCluster, NamedCluster } from "../cluster";
-import type { KubePorts, Right, SecretMaterial } from "../ports";
+import type { KubePorts, RbacPermission, SecretMaterial } from "../ports";
 
 /** The label on a test Certificate (a probe) and its Secret. Its value is the name of the cluster. */
 const PROBE_OF = "pulumi-etcd/probe-of";
@@ -61,14 +61,14 @@ export async function deleteProbes(cluster: NamedCluster<KubePorts>): Promise<bo
 /** A user without these permissions, which a cluster without TLS does not need, cannot have created a probe. */
 async function maySweep({ ports: { kube }, spec }: NamedCluster<KubePorts>): Promise<boolean> {
   if (!(await kube.serves(CERT_MANAGER, "Certificate"))) return false;
-  return (await kube.missingRights(sweepRights(spec.namespace))).length === 0;
+  return (await kube.missingPermissions(sweepPermissions(spec.namespace))).length === 0;
 }
 
 function listProbes({ ports: { kube }, spec }: NamedCluster<KubePorts>, apiVersion: string, kind: string) {
   return kube.list(apiVersion, kind, spec.namespace, `${PROBE_OF}=${spec.name}`);
 }
 
-function sweepRights(namespace: string): Right[] {
+function sweepPermissions(namespace: string): RbacPermission[] {
   const kinds = { "cert-manager.io": "certificates", "": "secrets" };
   return Object.entries(kinds).flatMap(([group, resource]) =>
     ["list", "delete"].map((verb) => ({ group, resource, verb, namespace })),

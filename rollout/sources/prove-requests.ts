@@ -20,9 +20,9 @@ export async function proveRequests(cluster: KubeCluster, requests: Request[]): 
   const first = prove(head!);
   const workload = others.length > 0 ? cluster.workload() : undefined;
   const rest = others.map(async (request): Promise<Proof | undefined> => {
-    const [runs, present] = await Promise.all([workload, issuedBefore(cluster, request)]);
+    const [runs, current] = await Promise.all([workload, issuedBefore(cluster, request)]);
     // A rejected request cannot harm a cluster that does not exist yet.
-    if (!runs || (present && signerOf(present) === signerOf((await first).material))) return undefined;
+    if (!runs || (current && signerOf(current) === signerOf((await first).material))) return undefined;
     return prove(request);
   });
   // Wait for all probes, so that each is deleted before a rejection ends the update.

@@ -1,7 +1,7 @@
 import type { CodedProblem, EtcdSpec, IssuerRef } from "../../config";
 import type { Journal, KubeCluster } from "../cluster";
 import type { PlanStep } from "../plan";
-import type { Right } from "../ports";
+import type { RbacPermission } from "../ports";
 
 /** The state that the certificates of a cluster are compared with. */
 export interface LeafRequest {
@@ -17,7 +17,7 @@ export type LookUp<Ca extends string | undefined> = (ref: IssuerRef, cluster: Ku
 /** The source of a cluster's certificates: everything that an update does differently for each source. */
 export interface CertificateSource {
   /** Kubernetes permissions that clusters with other sources do not need. */
-  rights(spec: EtcdSpec): Right[];
+  permissions(spec: EtcdSpec): RbacPermission[];
   /** Problems of the source itself, found before anything changes. */
   problems(cluster: KubeCluster, previous?: EtcdSpec): Promise<CodedProblem[]>;
   /**

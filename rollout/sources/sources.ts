@@ -3,7 +3,7 @@ import { certificateOf, certificateSource, type EtcdSpec } from "../../config";
 import { assertCertificates } from "../certificates";
 import { readBundle } from "../cluster";
 import { withTrusted } from "../x509";
-import { certManagerRights } from "./cert-manager-rights";
+import { certManagerPermissions } from "./cert-manager-permissions";
 import { checkGivenSecrets, givenCas } from "./given-secrets";
 import { blockingIssuerProblems } from "./issuer-outage";
 import { issuersOf } from "./issuers";
@@ -12,7 +12,7 @@ import { previewCertificates, syncCertificates } from "./sync";
 
 /** Clusters without TLS. */
 const none: CertificateSource = {
-  rights: () => [],
+  permissions: () => [],
   problems: async () => [],
   cas: async () => [],
   preview: async () => [],
@@ -21,7 +21,7 @@ const none: CertificateSource = {
 
 /** cert-manager issues and renews the certificates. */
 const issuer: CertificateSource = {
-  rights: (spec) => [...secretRights(spec, ["get", "list", "delete"]), ...certManagerRights(spec)],
+  permissions: (spec) => [...secretPermissions(spec, ["get", "list", "delete"]), ...certManagerPermissions(spec)],
   problems: blockingIssuerProblems,
   async cas(cluster, _ca, lookUp) {
     const cas: string[] = [];
@@ -39,8 +39,8 @@ const issuer: CertificateSource = {
 };
 
 /** Pulumi writes the Secrets itself. The engine only checks that they exist and that their CA stays trusted. */
-const written: Pick<CertificateSource, "rights" | "preview" | "sync"> = {
-  rights: (spec) => secretRights(spec, ["get", "list", "delete", "create", "patch"]),
+const written: Pick<CertificateSource, "permissions" | "preview" | "sync"> = {
+  permissions: (spec) => secretPermissions(spec, ["get", "list", "delete", "create", "patch"]),
   preview: async () => [],
   async sync(cluster, { settled }, journal) {
     await assertCertificates(cluster, settled);
@@ -69,6 +69,6 @@ export function sourceOf({ tls }: EtcdSpec): CertificateSource {
   return tls ? SOURCES[certificateSource(tls)] : none;
 }
 
-function secretRights({ namespace }: EtcdSpec, verbs: string[]) {
+function secretPermissions({ namespace }: EtcdSpec, verbs: string[]) {
   return verbs.map((verb) => ({ group: "", resource: "secrets", verb, namespace }));
 }

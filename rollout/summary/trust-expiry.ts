@@ -1,10 +1,10 @@
 import type { EtcdSpec, LeafAlias } from "../../config";
 import {
   dueSentence,
-  formerCertificateNotes,
   holdsUntil,
   type LeafTerm,
   nearOutages,
+  previousCertificateNotes,
   trustExpiryNote,
   unrenewedNote,
   WARN_MS,
@@ -40,7 +40,7 @@ export async function reportTrustExpiry(
   const note = unrenewed ? { text: unrenewed, urgent: false } : trustExpiryNote(lifetimes, now);
   if (note?.urgent) ports.report.warn(note.text);
   else if (note) ports.report.plan([note.text]);
-  for (const line of formerCertificateNotes(lifetimes, now)) ports.report.plan([line]);
+  for (const line of previousCertificateNotes(lifetimes, now)) ports.report.plan([line]);
   return found;
 }
 

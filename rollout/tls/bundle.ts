@@ -12,12 +12,12 @@ import {
 import { FatalError, isOnKubernetes, type KubeCluster, readTrustedCas, refuse, writeBundle } from "../cluster";
 import type { PlanStep } from "../plan";
 import {
+  currentCa,
   type IssuerOutage,
   isAmong,
   issuerPath,
   issuersOf,
   learnCa,
-  presentCa,
   readGiven,
   settledBundle,
   toleratedOutages,
@@ -54,7 +54,7 @@ export const discoverCas: Action<EtcdSpec, Trust | undefined> = {
     const probes: ComingLeaves = {};
     const outages = await toleratedOutages(cluster);
     const found = await settledBundle(cluster, running.request.ca, async (ref, issuing) => {
-      if (isAmong(outages, ref)) return presentCa(issuing, ref);
+      if (isAmong(outages, ref)) return currentCa(issuing, ref);
       const ca = await learnCa(issuing, ref, further, ({ alias, commonName }, material) => {
         if (alias === "server" || alias === "client")
           probes[alias] = { path: issuerPath(spec, ref), material, commonName };
@@ -79,8 +79,8 @@ export const discoverCas: Action<EtcdSpec, Trust | undefined> = {
 /** An unavailable issuer may come back with any CA in the trust bundle, so keep them all. */
 async function despite(outages: IssuerOutage[], update: Update, trust: Trust): Promise<Trust> {
   if (outages.length === 0) return trust;
-  const present = withoutExpired((await update.live()).bundle?.pem, update.cluster.ports.clock.now());
-  return { ...trust, pem: unionOfKnown(present, trust.pem)! };
+  const current = withoutExpired((await update.live()).bundle?.pem, update.cluster.ports.clock.now());
+  return { ...trust, pem: unionOfKnown(current, trust.pem)! };
 }
 
 export const setBundle: Action<Trust> = {

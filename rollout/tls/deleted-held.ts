@@ -5,7 +5,7 @@ import type { KubePorts, SecretMaterial } from "../ports";
 import { issueOnce } from "../sources";
 import { isAccepted } from "../x509";
 import { heldStep, serverLeaf, servesOldServerCert, writeHeld } from "./held-server";
-import { formerIssuer, formerLeaves, heldRequest } from "./pause";
+import { formerLeaves, heldRequest, previousIssuer } from "./pause";
 
 /**
  * No member can start without the copy of the old server certificate. If it was deleted, get a new one from the old CA.
@@ -20,7 +20,7 @@ export const restoreOldServerCert: KubeAction = {
     const isPlanned = planning.partsOf(restoreOldServerCert).some(({ mends }) => mends);
     if (isPlanned || !(await isDeleted(planning))) return {};
     const { spec, formerLeaf } = planning.request;
-    const hasOldCa = formerLeaf || (await formerLeaves(planning)).length > 0 || (await formerIssuer(planning));
+    const hasOldCa = formerLeaf || (await formerLeaves(planning)).length > 0 || (await previousIssuer(planning));
     return { steps: [heldStep("restore-held", spec)], mends: true, warnings: hasOldCa ? [] : [withoutOldCa(spec)] };
   },
 
@@ -53,7 +53,7 @@ async function isDeleted(update: Update): Promise<boolean> {
 
 async function ofOldCa(update: Update<KubePorts>): Promise<SecretMaterial[]> {
   const { cluster } = update;
-  const issuerRef = await formerIssuer(update);
+  const issuerRef = await previousIssuer(update);
   if (!issuerRef) return formerLeaves(update);
   const issued = await issueOnce(cluster, { ...heldRequest(update), issuerRef }).catch(failedStep);
   return issued instanceof Error ? [] : [issued];

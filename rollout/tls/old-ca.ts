@@ -51,21 +51,21 @@ async function ifReplaced(
 ): Promise<string | undefined> {
   const { cluster, previous } = update;
   const { tls, namespace } = cluster.spec;
-  const present = (await cluster.secret(leaf.secretName))?.certificate ?? "";
-  const [certificate] = certificatesOf(present);
+  const current = (await cluster.secret(leaf.secretName))?.certificate ?? "";
+  const [certificate] = certificatesOf(current);
   if (!certificate || !tls) return undefined;
   const { bundle } = await update.live();
   const given = tls.secrets && tls.certificates.find(({ alias }) => alias === leaf.alias);
   if (given) {
     const { material } = await wantedCopy(cluster, given.alias);
-    const stays = material.certificate === present || haveSameSigner(present, material.certificate, bundle?.pem ?? "");
-    return stays ? undefined : present;
+    const stays = material.certificate === current || haveSameSigner(current, material.certificate, bundle?.pem ?? "");
+    return stays ? undefined : current;
   }
-  if (hasOtherOrigin(update, leaf)) return present;
+  if (hasOtherOrigin(update, leaf)) return current;
   const mayChange = tls.rotate !== previous?.tls?.rotate || casNotIn(settled, bundle).length > 0;
   const seen = mayChange && leaf.issuerRef ? await peekIssuer(cluster.ports, namespace, leaf.issuerRef) : undefined;
   const [signer] = certificatesOf(seen?.certificate ?? "");
-  return signer && !issued(signer, certificate) ? present : undefined;
+  return signer && !issued(signer, certificate) ? current : undefined;
 }
 
 function hasOtherOrigin({ previous, cluster: { spec } }: Update, { alias }: LeafSpec): boolean {

@@ -124,14 +124,14 @@ async function findRenewal(update: Update<KubePorts>): Promise<Renewal | undefin
     validTo: first.validTo,
     fits,
     ready: (await existingLeaves(update)).find(fits),
-    issuer: await formerIssuer(update),
+    issuer: await previousIssuer(update),
   };
 }
 
 /** Includes the spec's certificate, because after a revert it comes from the old CA again. */
 async function existingLeaves(update: Update<KubePorts>): Promise<SecretMaterial[]> {
-  const present = await serverLeaf(update.cluster, update.cluster.spec.tls!);
-  return [...(present ? [present] : []), ...(await formerLeaves(update))];
+  const current = await serverLeaf(update.cluster, update.cluster.spec.tls!);
+  return [...(current ? [current] : []), ...(await formerLeaves(update))];
 }
 
 export async function formerLeaves({
@@ -144,12 +144,12 @@ export async function formerLeaves({
   return all.filter((each) => typeof each === "object");
 }
 
-export async function formerIssuer({
+export async function previousIssuer({
   cluster: { ports, spec },
   request,
 }: Update<KubePorts>): Promise<IssuerRef | undefined> {
-  const [ref, present] = [request.formerTls, spec.tls].map((tls) => certificateOf(tls, "server")?.issuerRef);
-  if (!ref || (ref.kind === present?.kind && ref.name === present.name)) return undefined;
+  const [ref, current] = [request.formerTls, spec.tls].map((tls) => certificateOf(tls, "server")?.issuerRef);
+  if (!ref || (ref.kind === current?.kind && ref.name === current.name)) return undefined;
   return (await ports.kube.issuer(ref.kind, spec.namespace, ref.name, ref.apiGroup))?.ready ? ref : undefined;
 }
 

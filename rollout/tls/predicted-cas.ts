@@ -4,9 +4,9 @@ import { deletedIssuerText } from "../checks";
 import { type Cluster, early, isOnKubernetes, readTrustedCas } from "../cluster";
 import {
   assertPermittedNames,
+  currentCa,
   isAmong,
   peekCa,
-  presentCa,
   settledBundle,
   subjectOf,
   toleratedOutages,
@@ -29,7 +29,7 @@ export async function predictCas(
   const outages = early(toleratedOutages(cluster));
   const known = await settledBundle(cluster, request.ca, async (ref, issuing) => {
     const [ca] = await Promise.all([peekCa(issuing.ports, spec.namespace, ref), assertPermittedNames(issuing, ref)]);
-    return isAmong(await outages, ref) ? presentCa(issuing, ref) : ca;
+    return isAmong(await outages, ref) ? currentCa(issuing, ref) : ca;
   });
   if (known) return { trust: known, warnings: [] };
   if (!isOnKubernetes(cluster)) return { warnings: [] };

@@ -11,7 +11,6 @@ import {
   close,
   endAfterMembershipChange,
   endingChains,
-  formerCertificateWarnings,
   type HostsRequest,
   type HostsWork,
   handedProblems,
@@ -22,6 +21,7 @@ import {
   keptOldCa,
   memberTroubles,
   PAUSE_IS_SET,
+  previousCertificateWarnings,
   readPresence,
   rescueStranded,
   schedule,
@@ -150,9 +150,9 @@ export async function previewHosts(
   if (!isEarly)
     planner.add({ warnings: await checkGivenCertificates(cluster, request, presence.start === "continue") });
   const held = isEarly ? { request, warnings: [] } : await withOldServer(cluster, request);
-  const coming = { isTakeover: notes.length > 0, ca: isEarly ? undefined : (held.request.ca ?? "") };
-  const former = presence.start === "continue" ? await formerCertificateWarnings(cluster, coming) : [];
-  planner.add({ notes, warnings: [...held.warnings, ...warnings, ...former], place: "first" });
+  const coming = { isAdoption: notes.length > 0, ca: isEarly ? undefined : (held.request.ca ?? "") };
+  const previous = presence.start === "continue" ? await previousCertificateWarnings(cluster, coming) : [];
+  planner.add({ notes, warnings: [...held.warnings, ...warnings, ...previous], place: "first" });
   if (!isEarly) planner.add({ warnings: endingChains(request, ports.clock.now()) });
   if (!isEarly && presence.start === "continue") planner.add({ warnings: await keptOldCa(cluster, request) });
   const work = { cluster, request: held.request, presence, isEarly };

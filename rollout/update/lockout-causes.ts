@@ -50,10 +50,10 @@ export async function findCauses(planning: Planning, trust: ComingTrust, handed:
       ]
     : [];
   if (!spec.tls || !observation.liveTls) return { causes: [...scheme, ...others] };
-  const former = formerSpec(planning);
+  const old = previousSpec(planning);
   const [ca, server, user] = await Promise.all([
     spec.tls.pauseCAChange ? [] : caCauses(planning, trust),
-    servesTls ? readServerChange(observation, former, spec, handed) : undefined,
+    servesTls ? readServerChange(observation, old, spec, handed) : undefined,
     givenUserCauses(observation, spec, handed),
   ]);
   const causes = [
@@ -62,10 +62,10 @@ export async function findCauses(planning: Planning, trust: ComingTrust, handed:
     ...authCauses(observation, spec),
     ...commonNameCauses(observation, spec),
     ...nameCauses(observation, spec),
-    ...(server && !(await keepsServer(planning, trust)) ? serverCauses(server, former, spec) : []),
+    ...(server && !(await keepsServer(planning, trust)) ? serverCauses(server, old, spec) : []),
     ...(servesTls ? protocolCauses(observation, spec, server?.served.key) : []),
     ...user,
-    ...secretCauses(former, spec),
+    ...secretCauses(old, spec),
     ...others,
   ];
   return { causes, servedNames: server?.served.names };
@@ -81,7 +81,7 @@ async function keepsServer(planning: Planning, trust: ComingTrust): Promise<bool
 }
 
 /** The spec whose Secrets pods may still use. A paused CA rotation keeps the Secrets from before the pause. */
-export function formerSpec({ previous, request: { spec, formerTls } }: Planning): EtcdSpec | undefined {
+export function previousSpec({ previous, request: { spec, formerTls } }: Planning): EtcdSpec | undefined {
   return previous && formerTls && !spec.tls?.pauseCAChange ? { ...previous, tls: formerTls } : previous;
 }
 

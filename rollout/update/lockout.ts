@@ -2,7 +2,7 @@ import type { Planning } from "../action";
 import { readVisibleClients } from "../applications";
 import { isOnKubernetes } from "../cluster";
 import type { Lockout } from "../plan";
-import { type ComingTrust, findCauses, formerSpec } from "./lockout-causes";
+import { type ComingTrust, findCauses, previousSpec } from "./lockout-causes";
 import { type Cause, cannotTell } from "./narrowing/cause";
 import type { Handed } from "./narrowing/certificates";
 
@@ -17,7 +17,7 @@ export async function findLockouts(
   const { cluster } = planning;
   const { causes, servedNames } = await findCauses(planning, trust, handed);
   if (causes.length === 0) return {};
-  const clients = isOnKubernetes(cluster) ? await readVisibleClients(cluster, formerSpec(planning), servedNames) : [];
+  const clients = isOnKubernetes(cluster) ? await readVisibleClients(cluster, previousSpec(planning), servedNames) : [];
   const lockouts: Lockout[] = [];
   const isAlone = causes.every(({ onlyIf, isOnlyForPods }) => onlyIf || isOnlyForPods);
   for (const cause of causes) {

@@ -3,9 +3,9 @@ import { describeProblem } from "../../config";
 import { type Check, kubeCheck } from "../action";
 import {
   admittedMemberPod,
-  checkFormerPolicy,
   checkPodObjects,
   checkPolicy,
+  checkPreviousPolicy,
   deniedConnections,
   placementWarnings,
   tryPods,
@@ -31,7 +31,7 @@ export const checkPods: Check = kubeCheck(async (planning) => {
   );
   const denied = members !== "none" || restores || hasNewTraffic ? early(deniedConnections(cluster)) : [];
   const deleted = early(checkDeletedClaims(planning));
-  const ofFormerPolicy = planning.review.due.replace === undefined ? [] : await checkFormerPolicy(cluster);
+  const ofPreviousPolicy = planning.review.due.replace === undefined ? [] : await checkPreviousPolicy(cluster);
   const makesPods =
     members !== "none" || restores || steps.some(({ kind }) => kind === "start" || kind === "scale-back");
   const { notes, ...objects } = await checkPodObjects(cluster, {
@@ -41,7 +41,7 @@ export const checkPods: Check = kubeCheck(async (planning) => {
   });
   const hindered = early(restartWarnings(observation, cluster, steps));
   const found = [
-    ...ofFormerPolicy,
+    ...ofPreviousPolicy,
     ...objects.warnings,
     ...(await checkPolicy(cluster, { makesPods, restores })),
     ...(await tryPods(cluster, { members, restores, backupVolume }, release, workload)),

@@ -31,7 +31,7 @@ const UNSEEN: Lockout = {
 export function readOnlyPorts<P extends KubePorts>(ports: P): P {
   const { kube } = ports;
   const ifReadable = async <T>(namespace: string | undefined, verb: string, read: () => Promise<T>) => {
-    const missing = await kube.missingRights([{ group: "", resource: "secrets", verb, namespace }]);
+    const missing = await kube.missingPermissions([{ group: "", resource: "secrets", verb, namespace }]);
     return missing.length === 0 ? read() : undefined;
   };
   const silent = () => Promise.reject(new Failure("no-answer", "this account may not connect to the members"));
@@ -39,7 +39,7 @@ export function readOnlyPorts<P extends KubePorts>(ports: P): P {
     ...ports,
     etcd: new Proxy(ports.etcd, { get: () => silent }),
     kube: overriding(kube, {
-      missingRights: async () => [],
+      missingPermissions: async () => [],
       apply: () => Promise.reject(new Failure("forbidden", "this account may only read")),
       secretMaterial: (namespace, name) => ifReadable(namespace, "get", () => kube.secretMaterial(namespace, name)),
       get: (...call) =>

@@ -23,19 +23,17 @@ export async function readHolders(cluster: Cluster, existing: string[], previous
   const unlisted = others.filter((name) => name !== own?.name);
   const listed = (spec.auth?.users ?? []).filter(({ name, secretName }) => secretName && name !== own?.name);
   const known = own && (await isShared(cluster, own.secretName)) ? [...listed, own] : listed;
-  const former = (previous?.auth?.users ?? []).filter(({ name, secretName }) => secretName && name !== own?.name);
+  const old = (previous?.auth?.users ?? []).filter(({ name, secretName }) => secretName && name !== own?.name);
   const usersOf = ({ secrets, leaves }: Application): string[] => {
     const read = known.filter(({ secretName = "" }) => secrets.includes(secretName)).map(({ name }) => name);
     // New pods would read credentials that the update may take away.
-    if (former.some(({ secretName = "" }) => secrets.includes(secretName))) return read;
+    if (old.some(({ secretName = "" }) => secrets.includes(secretName))) return read;
     // Unless its certificate names a user, it has a password from somewhere else.
     const isNamed = spec.tls?.client.auth === "required" && leaves.some(({ commonName }) => commonName);
     return read.length > 0 || isNamed ? read : [...listed.map(({ name }) => name), ...unlisted];
   };
   return {
-    users: existing.filter(
-      (user) => unlisted.includes(user) || [...known, ...former].some(({ name }) => name === user),
-    ),
+    users: existing.filter((user) => unlisted.includes(user) || [...known, ...old].some(({ name }) => name === user)),
     unlisted,
     workloads: (await readRestartable(cluster)).map((each) => ({ ref: each.ref, users: usersOf(each) })),
   };

@@ -18,7 +18,7 @@ export async function writeControllerKubeconfig(): Promise<void> {
 }
 
 /** As in cert-manager's chart, it may approve requests to its own kinds of issuers only. */
-export const controllerRights: object[] = [
+export const controllerPermissions: object[] = [
   {
     apiVersion: `${RBAC}/v1`,
     kind: "ClusterRole",

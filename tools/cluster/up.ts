@@ -10,7 +10,7 @@ import { baseImages, type Image, images } from "../images.ts";
 import { isRunning, type ProcessIdentity } from "../process-identity.ts";
 import { elapsed, report, step } from "../progress.ts";
 import { clusterTools, ensureTools, networkPolicyTools, petSetTools, vaultTools } from "../tools.ts";
-import { controllerRights, externalIssuerDefinition, writeControllerKubeconfig } from "./approvals.ts";
+import { controllerPermissions, externalIssuerDefinition, writeControllerKubeconfig } from "./approvals.ts";
 import { missingAbilities } from "./capabilities.ts";
 import { paths, stateRoot } from "./clone.ts";
 import * as components from "./components.ts";
@@ -169,7 +169,7 @@ async function startEverything(settings: Settings, petSets: boolean, wanted: Ima
 }
 
 async function applyObjects(): Promise<void> {
-  await apply(certManagerNamespace, storageClass, ...controllerRights, externalIssuerDefinition);
+  await apply(certManagerNamespace, storageClass, ...controllerPermissions, externalIssuerDefinition);
   await define(join(goToolFolder(goTool("cluster")), "crds"));
 }
 

@@ -52,11 +52,11 @@ export async function findDeletionCandidates(
     .filter(
       (each) => each.isLinked || each.staying.length + each.leaving.length > 0 || looksLikeMachine(each.entry.urn),
     );
-  const former = unlisted
+  const previous = unlisted
     .map((entry) => ({ urn: entry.urn, id: entry.id, hosts: hostsIn(before, entry) }))
     .filter(({ hosts }) => hosts.length === 1);
   const exposed = deletable.filter((entry) => !entry.delete && !entry.protect);
-  return { stack: state.stack, pending, dropped: [...unused, ...former].filter((each) => isAmong(each, exposed)) };
+  return { stack: state.stack, pending, dropped: [...unused, ...previous].filter((each) => isAmong(each, exposed)) };
 }
 
 type Identified = GuardedInputs & { identities: Identities };

@@ -1,5 +1,5 @@
 import { codedProblem, type HostsSpec } from "../../../config";
-import type { TakeoverProblem } from "../../ports";
+import type { AdoptionProblem } from "../../ports";
 import type { ForeignMember } from "./adoption";
 import type { HostState } from "./host-state";
 
@@ -12,8 +12,8 @@ export function foreignFileProblems(
   { foreign, data, installed, next, kept, foreignFiles, place, hasPrivateFolder }: HostState,
   { service, dataDir, configDir }: HostsSpec,
   adopts: boolean,
-): TakeoverProblem[] {
-  const problems: TakeoverProblem[] = [];
+): AdoptionProblem[] {
+  const problems: AdoptionProblem[] = [];
   if (foreign !== undefined && !adopts) {
     problems.push({
       code: "ETCD_HOST_MISMATCH",
@@ -42,7 +42,7 @@ export function foreignFileProblems(
         : `${name} has private files in this folder, which this program would make readable for all users`;
     // A running etcd reads its certificates at every handshake, so they must stay where they are.
     const other = `/etc/${service}-pulumi`;
-    const edits: TakeoverProblem["edits"] = other === configDir ? [] : [[["configDir"], other]];
+    const edits: AdoptionProblem["edits"] = other === configDir ? [] : [[["configDir"], other]];
     const fix = `Set another folder${other === configDir ? "" : `, such as ${other}`}`;
     problems.push({ ...codedProblem("ETCD_HOST_MISMATCH", "configDir", configDir, rule, fix), edits });
   }
@@ -54,7 +54,7 @@ export function otherEtcdOn(
   name: string,
   etcd: ForeignMember["etcd"] | undefined,
   { service, dataDir }: HostsSpec,
-): TakeoverProblem[] {
+): AdoptionProblem[] {
   const found = etcd?.flags["data-dir"] ?? dataDir;
   if (found === dataDir) return [];
   const rule = `somebody has replaced the unit on ${name} with one that runs another etcd, on the data in ${found}`;

@@ -95,8 +95,8 @@ export class Host {
   }
 
   /** Keeps what the member needs from its old installation. Skipped if an installer has overwritten this program's unit. */
-  async prepareTakeover(): Promise<void> {
-    if (!this.#isOverwritten) await (await this.foreignMember())?.prepareTakeover(this.hosts);
+  async prepareAdoption(): Promise<void> {
+    if (!this.#isOverwritten) await (await this.foreignMember())?.prepareAdoption(this.hosts);
   }
 
   async #overwrittenPod({ next }: HostState): Promise<LivePod> {
@@ -136,8 +136,8 @@ export class Host {
     // gets a hash that no template has, so that the rolling restart starts it.
     const found = (running ?? (isIdle(service) ? { [TEMPLATE_HASH]: STOPPED } : installed))[TEMPLATE_HASH] ?? STOPPED;
     const hash = edited && found === installed[TEMPLATE_HASH] ? EDITED : found;
-    const present = hash === installed[TEMPLATE_HASH] && this.#presentHash(state, spec);
-    const alias = present ? { [TEMPLATE_HASH]: present } : undefined;
+    const current = hash === installed[TEMPLATE_HASH] && this.#currentHash(state, spec);
+    const alias = current ? { [TEMPLATE_HASH]: current } : undefined;
     const serves = () =>
       this.ssh.memory?.recall([this.name], () => this.#readiness.isReady()) ?? this.#readiness.isReady();
     const ready = running !== undefined && !terminating && (await serves());
@@ -158,7 +158,7 @@ export class Host {
   }
 
   /** The hash that the installed unit file would have with the current list of hosts, if known. */
-  #presentHash({ isUpToDate, next, installedText }: HostState, spec?: EtcdSpec): string | undefined {
+  #currentHash({ isUpToDate, next, installedText }: HostState, spec?: EtcdSpec): string | undefined {
     if (isUpToDate) return next![TEMPLATE_HASH];
     // A failed update may have left a different next unit file, which a revert replaces without a restart.
     const configured = spec && configuredHash(spec, this.name, installedText);

@@ -24,12 +24,12 @@ import type { UnitRestarting } from "../../ports/stopping";
 import type { Memory } from "../memory";
 import type { ForeignMember } from "./adoption";
 import { CertificateFiles } from "./certificate-files";
-import { FormerHosts, formerPodName } from "./former-hosts";
 import { Host } from "./host";
 import { jointFailure } from "./host-error";
 import { Installation } from "./installation";
 import { LeaseFile } from "./lease-file";
 import { NotesFiles, newestNotes } from "./notes";
+import { PreviousHosts, previousPodName } from "./previous-hosts";
 import { lacksScript } from "./scripts";
 import { HostSnapshots, trialPodOn } from "./snapshots";
 import { Ssh } from "./ssh";
@@ -45,7 +45,7 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
   /** This adapter and the other ports for the same hosts. */
   readonly ports: Pick<HostsPorts, keyof PlatformPorts | "hosts" | "snapshots">;
   readonly #hosts: Host[];
-  readonly #former: Host[];
+  readonly #previous: Host[];
   readonly #spec: HostsSpec;
   readonly #cluster: Pick<EtcdSpec, "name" | "namespace">;
   readonly #upload: HostsAccess["upload"];
@@ -65,9 +65,9 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
       if (!ssh) throw new Error(`${place.name}: there are no SSH settings for this host`);
       return ssh.gone ? [] : [new Host(new Ssh(ssh, memory), place, ordinal, this.#spec, this.#adopts)];
     });
-    this.#former = (access.former ?? []).map((ssh) => {
+    this.#previous = (access.former ?? []).map((ssh) => {
       // Its responses must not be cached as those of the member's new machine.
-      const own = new Ssh({ ...ssh, name: formerPodName(ssh.place) });
+      const own = new Ssh({ ...ssh, name: previousPodName(ssh.place) });
       return new Host(own, ssh.place, this.#hosts.length, this.#spec, false);
     });
     const lock = new LeaseFile(this.#hosts[0]!);
@@ -77,7 +77,7 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
       certificates: new CertificateFiles(this.#hosts, this.#spec),
       lock,
       ledger: notes,
-      hosts: new Installation(this.#hosts, this.#spec, access, notes, new FormerHosts(this.#former, this.#spec)),
+      hosts: new Installation(this.#hosts, this.#spec, access, notes, new PreviousHosts(this.#previous, this.#spec)),
       snapshots: new HostSnapshots(this.#hosts, this.#spec, access.upload),
     };
   }
@@ -92,13 +92,13 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
       new Map<string, Place>([
         ...this.#hosts.map((host) => [host.name, host] as const),
         ...this.#hosts.map((host) => [trialPodOn(host.name), trialOn(host)] as const),
-        ...this.#former.map((host) => [formerPodName(host.place), host] as const),
+        ...this.#previous.map((host) => [previousPodName(host.place), host] as const),
       ]),
     );
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.#hosts, ...this.#former].map(({ ssh }) => ssh.close()));
+    await Promise.all([...this.#hosts, ...this.#previous].map(({ ssh }) => ssh.close()));
   }
 
   /** The hosts' current time, in milliseconds since 1970; undefined before the first `ping`. */
@@ -191,7 +191,7 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
         { path: nextUnit, ...own, content: spec.template.units[host.name] ?? "" },
       ];
       await host.write(files);
-      await host.prepareTakeover();
+      await host.prepareAdoption();
     });
   }
 

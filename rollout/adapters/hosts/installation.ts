@@ -2,34 +2,34 @@ import { basename, dirname } from "node:path/posix";
 import type { EtcdSpec, HostsAccess, HostsSpec } from "../../../config";
 import { type Bootstrap, bootstrapFile, type HostFile, OWNER, quote, trustFiles } from "../../../manifests";
 import type {
-  FormerCertificate,
+  AdoptionProblem,
   HostFacts,
+  HostsAdoption,
   HostsPort,
   KeptData,
   LivePod,
   LostFolder,
-  Takeover,
-  TakeoverProblem,
+  PreviousCertificate,
 } from "../../ports";
 import type { HostsDeleting } from "../../ports/deleting";
 import type { HostsStopping } from "../../ports/stopping";
 import {
+  adoptionOf,
   type Found,
-  formerCertificatesScript,
   otherProgram,
-  readFormerCertificates,
+  previousCertificatesScript,
+  readPreviousCertificates,
   runningScript,
-  takeoverOf,
 } from "./adoption";
 import { binaryVersions } from "./binary-version";
 import { wipeScript } from "./data-scripts";
 import { readFacts } from "./facts";
 import { foreignFileProblems, otherEtcdOn } from "./foreign-files";
-import type { FormerHosts } from "./former-hosts";
 import type { Host } from "./host";
 import { jointFailure } from "./host-error";
 import type { HostState } from "./host-state";
 import type { NotesFiles } from "./notes";
+import type { PreviousHosts } from "./previous-hosts";
 import { readFolderScript, removeScript, retireScript, sectionsOf, uninstallScript } from "./scripts";
 
 /** Manages what is installed on the hosts: detects existing installations, and starts, restores and removes members. */
@@ -40,11 +40,17 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
   readonly #adopts: boolean;
   readonly #upload: HostsAccess["upload"];
   readonly #notes: NotesFiles;
-  readonly #former: FormerHosts;
+  readonly #previous: PreviousHosts;
 
-  constructor(hosts: Host[], spec: HostsSpec, { adopt, upload }: HostsAccess, notes: NotesFiles, former: FormerHosts) {
+  constructor(
+    hosts: Host[],
+    spec: HostsSpec,
+    { adopt, upload }: HostsAccess,
+    notes: NotesFiles,
+    previous: PreviousHosts,
+  ) {
     this.#notes = notes;
-    this.#former = former;
+    this.#previous = previous;
     this.#hosts = hosts;
     this.#spec = spec;
     this.#adopts = adopt === true;
@@ -78,12 +84,12 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
     return this.#notes.change({ annotations });
   }
 
-  formerPod({ name }: { name: string }): Promise<LivePod | undefined> {
-    return this.#former.pod(name);
+  previousPod({ name }: { name: string }): Promise<LivePod | undefined> {
+    return this.#previous.pod(name);
   }
 
   release({ name }: { name: string }, owner: string): Promise<void> {
-    return this.#former.release(name, owner);
+    return this.#previous.release(name, owner);
   }
 
   writeBootstrap(names: string[], data: Bootstrap): Promise<void> {
@@ -107,7 +113,7 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
     return this.#on(names, (host) => host.ssh.run(removeScript([host.layout().kept])));
   }
 
-  async occupied(): Promise<TakeoverProblem[]> {
+  async occupied(): Promise<AdoptionProblem[]> {
     const found = await this.#each(async (host) => {
       const state = await host.state();
       const etcd = state.overwritten ? (await host.foreignMember())?.etcd : undefined;
@@ -119,11 +125,11 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
     return found.flat();
   }
 
-  async takeover(spec: EtcdSpec): Promise<Takeover | undefined> {
+  async adoption(spec: EtcdSpec): Promise<HostsAdoption | undefined> {
     if (!this.#adopts) return undefined;
     const states = await this.#each((host) => host.state());
     if (states.every(({ installed }) => installed !== undefined)) return undefined;
-    return takeoverOf(spec, await Promise.all(this.#hosts.map((host, i) => this.#foundOn(host, states[i]!))));
+    return adoptionOf(spec, await Promise.all(this.#hosts.map((host, i) => this.#foundOn(host, states[i]!))));
   }
 
   async #foundOn(host: Host, { installed, hasBinary }: HostState): Promise<Found> {
@@ -139,12 +145,14 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
     return { isOwn: false, etcd: member.etcd, lacksBinary, hasTwoCas, refusesUpdates, access };
   }
 
-  async formerCertificates(): Promise<FormerCertificate[]> {
+  async previousCertificates(): Promise<PreviousCertificate[]> {
     const found = await this.#each(async (host) => {
       const { formerFiles } = await host.state();
       const recorded = formerFiles.length > 0 && `printf '%s\\n' ${formerFiles.map(quote).join(" ")}`;
       const listing = (await host.foreignMember())?.certificateListing() ?? recorded;
-      return listing ? readFormerCertificates(host.name, await host.ssh.run(formerCertificatesScript(listing))) : [];
+      return listing
+        ? readPreviousCertificates(host.name, await host.ssh.run(previousCertificatesScript(listing)))
+        : [];
     });
     return found.flat();
   }

@@ -9,7 +9,7 @@ import type {
   LiveWorkload,
   ManagedFields,
   MetadataPatch,
-  Right,
+  RbacPermission,
   SecretMaterial,
   WorkloadPlace,
 } from "../../ports";
@@ -24,9 +24,9 @@ import { type ClusterAccess, serverFor } from "./kubeconfig";
 import { listed } from "./listed";
 import { admitAnew } from "./new-pod";
 import { readPages, withoutBulk } from "./pages";
+import { missingPermissions } from "./permissions";
 import { isHeldUp, livePod, type PodObject } from "./pod";
 import { newestWarning } from "./pod-events";
-import { missingRights } from "./rights";
 import { liveWorkload, podSelector } from "./workload";
 
 /** An object, or all objects of a kind if `name` is absent. */
@@ -100,12 +100,13 @@ export class KubeAdapter implements KubePort, KubeStopping, KubeDeleting {
     return this.#lasting.release!;
   }
 
-  async missingRights(rights: Right[]): Promise<Right[]> {
+  async missingPermissions(permissions: RbacPermission[]): Promise<RbacPermission[]> {
     const { granted } = this.#lasting;
-    const keyOf = ({ group, resource, verb, namespace }: Right): string => [group, resource, verb, namespace].join();
-    const open = rights.filter((right) => !granted.has(keyOf(right)));
-    const missing = await missingRights(this.#api, open);
-    for (const right of open) if (!missing.includes(right)) granted.add(keyOf(right));
+    const keyOf = ({ group, resource, verb, namespace }: RbacPermission): string =>
+      [group, resource, verb, namespace].join();
+    const open = permissions.filter((permission) => !granted.has(keyOf(permission)));
+    const missing = await missingPermissions(this.#api, open);
+    for (const permission of open) if (!missing.includes(permission)) granted.add(keyOf(permission));
     return missing;
   }
 

@@ -138,8 +138,8 @@ function authorizationOf(user: KubeUser): string | undefined {
 }
 
 /** As in client-go, the token file takes precedence over `token` as long as it is readable. */
-function tokenOf({ token, tokenFile, "token-file": former }: KubeUser): string | undefined {
-  const path = tokenFile || former;
+function tokenOf({ token, tokenFile, "token-file": previous }: KubeUser): string | undefined {
+  const path = tokenFile || previous;
   if (!path) return token;
   try {
     const read = readFileSync(path, "utf8").trim();

@@ -127,7 +127,7 @@ interface StreamRefusal {
 const NO_WEBSOCKET = /^Upgrade request required/;
 
 /** The permissions check reports this error. It cannot predict a 403 from an admission policy or an access proxy. */
-const NO_RIGHT = /cannot \w+ resource "pods\/portforward"/;
+const FORBIDDEN = /cannot \w+ resource "pods\/portforward"/;
 
 /**
  * The API server rejects a request with a Status object, such as 500 or 503 for a node that it cannot reach. It passes
@@ -140,7 +140,7 @@ async function readRefusal(response: IncomingMessage): Promise<StreamRefusal> {
   const isKubelet = [404, 500].includes(status) && !headers["content-type"]?.includes("html");
   if (message === undefined && !isKubelet)
     return { why: `the API server, or a proxy before it, answers ${status}`, Kind: LineError };
-  if (NO_RIGHT.test(message ?? "")) {
+  if (FORBIDDEN.test(message ?? "")) {
     const why = `Forbidden (403): a port-forward needs the verbs get and create on the resource pods/portforward. ${grant}`;
     return { why, Kind: ForbiddenLine };
   }

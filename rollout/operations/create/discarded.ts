@@ -1,6 +1,6 @@
 import { type CodedProblem, codedProblem, type EtcdSpec, minorOf } from "../../../config";
 import { finalStage, openBootstrap } from "../../../manifests";
-import { volumeRightsProblems } from "../../checks";
+import { volumePermissionsProblems } from "../../checks";
 import { hasOutdatedClaimMetadata, type KubeCluster, refuse, templateStorage } from "../../cluster";
 import {
   asksOtherSize,
@@ -69,11 +69,11 @@ export async function discardedVolumes(
     isInTheWay(isUnbound(volume.claim) ? volume : { ...volume, content: "unknown" }),
   );
   if (unproven.length > 0) refuse([unprovenProblem((ofClaims ?? ofData)!, cluster.spec, workload, unproven, byHand)]);
-  const rights = await volumeRightsProblems(cluster, ["delete"]);
-  refuse(inTheWay.length > 0 ? rights : []);
+  const permissions = await volumePermissionsProblems(cluster, ["delete"]);
+  refuse(inTheWay.length > 0 ? permissions : []);
   // Also recreate unused volumes, which may be in a zone that the corrected config excludes.
   const isSpare = (volume: Volume): boolean =>
-    rights.length === 0 && isEmpty(volume, workload) && volume.content !== "unformed";
+    permissions.length === 0 && isEmpty(volume, workload) && volume.content !== "unformed";
   return volumes.filter((volume) => inTheWay.includes(volume) || isSpare(volume) || isGoing(volume));
 }
 

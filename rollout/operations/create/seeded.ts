@@ -8,7 +8,7 @@ import {
   restoreJobName,
 } from "../../../config";
 import { OWNER } from "../../../manifests";
-import { isOurs, type OwnerClaim, volumeRightsProblems } from "../../checks";
+import { isOurs, type OwnerClaim, volumePermissionsProblems } from "../../checks";
 import { isBeingDeleted, isMigrated, type KubeCluster, refuse } from "../../cluster";
 import {
   claimName,
@@ -67,7 +67,7 @@ export async function findSeeded(
   const discarded = claims
     .filter((each) => each.ordinal === 0 && holdsOnlyMemberData(each.claim, workload))
     .map((each) => ({ ...each, content: "copy" as const }));
-  refuse(discarded.length > 0 ? await volumeRightsProblems(cluster, ["delete"]) : []);
+  refuse(discarded.length > 0 ? await volumePermissionsProblems(cluster, ["delete"]) : []);
   return { cluster, workload, discarded, isReplaced: false, seed };
 }
 

@@ -38,8 +38,8 @@ export async function planMaintenance(
   const { cluster, leader } = observation;
   const defragmented = await doneFor(cluster, task);
   const alarms = needsAlarms(task) ? ((await cluster.alarms(observation.pods).catch(tolerate("no-answer"))) ?? []) : [];
-  const present = { ...spec, replicas: cluster.spec.replicas };
-  const from = maintenanceState(present, { ...observation, alarms, leader, defragmented }, task);
+  const current = { ...spec, replicas: cluster.spec.replicas };
+  const from = maintenanceState(current, { ...observation, alarms, leader, defragmented }, task);
   const { steps, state } = allSteps(from, nextMaintenanceStep, afterStep);
   if (steps.length === 0) return undefined;
   const voters = votersOf(observation);

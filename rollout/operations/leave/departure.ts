@@ -29,7 +29,7 @@ export async function readDeparture(
   const leavingMembers: LeavingMember[] = [];
   for (const entry of members.filter((member) => ordinalOf(cluster.spec, member) === undefined)) {
     const host = dropped.find((each) => isRegisteredAt(entry, each));
-    if (host) leavingMembers.push({ name: host.name, entry, pod: await cluster.ports.hosts.formerPod(host) });
+    if (host) leavingMembers.push({ name: host.name, entry, pod: await cluster.ports.hosts.previousPod(host) });
   }
   return { leavingMembers, leader, successor: pods.find(({ ready }) => ready)?.name };
 }

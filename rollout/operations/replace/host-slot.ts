@@ -40,9 +40,9 @@ export class HostSlot implements MemberSlot {
     return hasData || isInstalled ? "old" : "new";
   }
 
-  async formerPod(pods: LivePod[]): Promise<LivePod | undefined> {
+  async previousPod(pods: LivePod[]): Promise<LivePod | undefined> {
     const { name, cluster } = this;
-    return pods.find((pod) => pod.name === name && pod.ready) ?? cluster.ports.hosts.formerPod({ name });
+    return pods.find((pod) => pod.name === name && pod.ready) ?? cluster.ports.hosts.previousPod({ name });
   }
 
   close(): Promise<void> {

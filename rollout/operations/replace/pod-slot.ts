@@ -65,7 +65,7 @@ export class PodSlot implements MemberSlot {
     return volumeState(this.cluster, this.ordinal, { formerClaim, storage, isInUse: entry === "joined" });
   }
 
-  async formerPod(pods: LivePod[]): Promise<LivePod | undefined> {
+  async previousPod(pods: LivePod[]): Promise<LivePod | undefined> {
     return this.podIn(pods);
   }
 

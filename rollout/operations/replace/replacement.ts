@@ -53,9 +53,9 @@ export async function readState(
   const ordinal = namedOrdinal(cluster.spec, replacement);
   const found = memberAt(cluster, ordinal, members);
   const slot = slotOf(cluster, replacement);
-  const isFormer = found !== undefined && (found.id === replacement.formerId || (await slot.isStale(found)));
+  const isPrevious = found !== undefined && (found.id === replacement.formerId || (await slot.isStale(found)));
   const started = found?.clientUrls.length ? "joined" : "added";
-  const entry = found && (isFormer ? "former" : found.isLearner ? started : "voter");
+  const entry = found && (isPrevious ? "former" : found.isLearner ? started : "voter");
   const volume = await slot.volume(entry);
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
   const successor = pickSuccessor(
@@ -67,7 +67,7 @@ export async function readState(
     isBlamed: isBlamed(replacement, { blamed }),
     volume,
     storage: entry === "joined" ? undefined : replacement.storage,
-    ...(isFormer && leader === member && (await slot.formerPod(pods)) && { successor: successor?.name }),
+    ...(isPrevious && leader === member && (await slot.previousPod(pods)) && { successor: successor?.name }),
   };
 }
 
@@ -177,7 +177,7 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
         await this.cluster.ports.etcd.disarm(look.corruption!.address, CORRUPT, CALL_DEADLINE_MS);
         return "it was disarmed a moment ago";
       case "move-leader":
-        return moveLeader(this.health(look), step, this.journal, await this.slot.formerPod(look.pods));
+        return moveLeader(this.health(look), step, this.journal, await this.slot.previousPod(look.pods));
       case "remove":
         return this.remove(look);
       case "delete-volume":
@@ -205,7 +205,7 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
     const member = {
       ...memberAt(this.cluster, this.ordinal, look.members)!,
       name,
-      pod: await slot.formerPod(look.pods),
+      pod: await slot.previousPod(look.pods),
     };
     return removeMember(health, { ...member, isBehindService: slot.isBehindService }, look.pods);
   }

@@ -13,7 +13,7 @@ export interface MemberSlot {
   isStale(member: Member): Promise<boolean>;
   volume(entry: ReplacementState["entry"]): Promise<VolumeState>;
   /** The old member's process, if it can be asked to transfer the leadership. */
-  formerPod(pods: LivePod[]): Promise<LivePod | undefined>;
+  previousPod(pods: LivePod[]): Promise<LivePod | undefined>;
   /** Verifies that a new volume will work. Throws if not. */
   prove?(workload: LiveWorkload, journal: Journal): Promise<void>;
   /** Cancels a replacement that is still at its volume probe. */

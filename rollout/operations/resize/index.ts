@@ -1,6 +1,6 @@
 import { problem } from "../../../config";
 import { type KubeOperation, type Part, type Running, renderingOf, withNewVolumes } from "../../action";
-import { otherClassProblems, volumeRightsProblems } from "../../checks";
+import { otherClassProblems, volumePermissionsProblems } from "../../checks";
 import { templateStorage } from "../../cluster";
 import { ownStorage } from "../../data";
 import type { KubePorts } from "../../ports";
@@ -37,7 +37,7 @@ export const resize: KubeOperation<SizePlan> = {
     const own = steps.some(({ kind }) => kind === "start") && workload && ownStorage(workload, spec);
     if (problems.length > 0 || !own) return problems;
     if (own.className !== templateStorage(workload)?.className) return otherClassProblems(cluster.withSpec(spec));
-    return volumeRightsProblems(cluster, ["create"]);
+    return volumePermissionsProblems(cluster, ["create"]);
   },
 
   async plan(planning, plan) {
@@ -76,7 +76,7 @@ export async function changeSize(running: Running<KubePorts>, target?: number): 
   const { request, journal } = running;
   const state = await running.look();
   const { cluster, workload } = state.observation;
-  const present = renderingOf(request, state);
-  const rendering = { ...present, spec: { ...present.spec, replicas: request.spec.replicas } };
+  const current = renderingOf(request, state);
+  const rendering = { ...current, spec: { ...current.spec, replicas: request.spec.replicas } };
   await new SizeChange(cluster, rendering, journal, ownStorage(workload!, request.spec), target).run();
 }

@@ -42,13 +42,13 @@ export class Proof {
     const { cluster, state } = this;
     const into = recoveryClaimNames(cluster.spec).find((name) => name !== state.restore.staged?.claim)!;
     const from = await cluster.retry("the source of the data", () => this.source());
-    const present = { wasOn: await this.hasAuthentication(), deleted: this.ledger.deletedUsers ?? [] };
+    const current = { wasOn: await this.hasAuthentication(), deleted: this.ledger.deletedUsers ?? [] };
     await this.site.deleteClaims(cluster, [into]);
     await this.site.createClaim?.(cluster, into);
     return withTrial(this.site, cluster, { from, into }, async (trial) => {
       this.assertNewest(trial.revision);
       const alarms = await makeFit(cluster, trial);
-      const users = await restoreAccounts(cluster, trial.address, present);
+      const users = await restoreAccounts(cluster, trial.address, current);
       const staged = {
         claim: into,
         revision: String(trial.revision),

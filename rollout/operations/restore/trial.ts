@@ -52,11 +52,11 @@ export async function meetTrial({ ports, spec }: Cluster, name: string, { root }
 }
 
 export function errorOf({ container, cause, reason }: Exit, { version, hosts, storage }: EtcdSpec): FatalError {
-  const room = cause === "no-space" && !hosts ? `. The data must fit into etcd:storage.size (${storage.size})` : "";
+  const space = cause === "no-space" && !hosts ? `. The data must fit into etcd:storage.size (${storage.size})` : "";
   if (container === "fetch")
-    return new FatalError("ETCD_RESTORE_FAILED", `${reason}. Check the name and the place of the snapshot${room}`);
+    return new FatalError("ETCD_RESTORE_FAILED", `${reason}. Check the name and the place of the snapshot${space}`);
   if (cause === "no-space" || cause === "surroundings")
-    return new FatalError("ETCD_RESTORE_FAILED", `the test restore has failed: ${reason}${room}`);
+    return new FatalError("ETCD_RESTORE_FAILED", `the test restore has failed: ${reason}${space}`);
   if (container === "etcd") {
     const advice = "Data of a newer minor release needs that release in etcd:version";
     return new UnusableData(`etcd ${version} does not start on this data (${reason}). ${advice}`);

@@ -62,8 +62,8 @@ function withPeerFlags(rendering: Rendering, { tls: wanted }: EtcdSpec): Renderi
   const { peer, minVersion, cipherSuites, ...others } = rendering.tls;
   const flags = { peer: wanted.peer && peer, minVersion: wanted.minVersion, cipherSuites: wanted.cipherSuites };
   if (isDeepStrictEqual(flags, { peer, minVersion, cipherSuites })) return undefined;
-  const present = Object.entries(flags).filter(([, value]) => value !== undefined);
-  return { ...rendering, tls: { ...others, ...Object.fromEntries(present) } };
+  const current = Object.entries(flags).filter(([, value]) => value !== undefined);
+  return { ...rendering, tls: { ...others, ...Object.fromEntries(current) } };
 }
 
 async function revivalWith(
@@ -131,8 +131,8 @@ async function absentMembers({ cluster, workload, pods }: Observation, candidate
   const wanted = [...Array(workload!.replicas).keys()].filter((each) =>
     candidates.includes(memberName(cluster.spec, each)),
   );
-  const lacking = (present: LivePod[]): number[] | undefined => {
-    const found = wanted.filter((ordinal) => ![...pods, ...present].some((pod) => pod.ordinal === ordinal));
+  const lacking = (current: LivePod[]): number[] | undefined => {
+    const found = wanted.filter((ordinal) => ![...pods, ...current].some((pod) => pod.ordinal === ordinal));
     return found.length > 0 ? found : undefined;
   };
   if (!cluster.platform.recreatesMembers || !lacking([])) return [];

@@ -39,21 +39,21 @@ type Side = "server" | "client";
 /** Undefined if members have no server certificate. */
 export async function readServerChange(
   observation: Observation,
-  former: EtcdSpec | undefined,
+  previous: EtcdSpec | undefined,
   spec: EtcdSpec,
   handed: Handed,
 ): Promise<ServerChange | undefined> {
-  const [present, given] = await readLeaves(observation, spec, handed, "server");
-  if (!present) return undefined;
-  const served = offerOf(present);
+  const [current, given] = await readLeaves(observation, spec, handed, "server");
+  if (!current) return undefined;
+  const served = offerOf(current);
   const asked = spec.hosts ? handed.ownServer : askedServer(spec);
   if (given || !asked) return { served, coming: given && offerOf(given) };
   const coming = askedOffer(asked);
-  const before = former && askedServer(former);
+  const before = previous && askedServer(previous);
   if (!before) return { served, coming };
   // An issuer may add names to the requested ones, and the same issuer will add them again.
   const keepsIssuer = JSON.stringify(before.issuerRef) === JSON.stringify(asked.issuerRef);
-  const dropped = lostServerNames(former, spec);
+  const dropped = lostServerNames(previous, spec);
   const added = keepsIssuer ? served.names.filter((name) => !dropped.includes(name)) : [];
   return { served: { ...served, key: before.privateKey }, coming: { ...coming, names: [...coming.names, ...added] } };
 }
@@ -70,13 +70,13 @@ async function readLeaves(
   side: Side,
 ): Promise<(X509Certificate | undefined)[]> {
   const [inUse, original] = [certificateOf(liveTls, side)?.secretName, tls!.secrets?.[side]];
-  const [present, secret] = await Promise.all([
+  const [current, secret] = await Promise.all([
     inUse === undefined ? undefined : cluster.secret(inUse),
     original ? cluster.get("v1", "Secret", original) : undefined,
   ]);
   const files = givenFiles(secret);
   const coming = files && "material" in files ? files.material : leaves?.[certificateOf(tls, side)!.secretName];
-  return [present, coming].map((leaf) => firstOf(leaf?.certificate));
+  return [current, coming].map((leaf) => firstOf(leaf?.certificate));
 }
 
 /** Ignores a corrupt certificate: no client can depend on it, and the update may be about to replace it. */
@@ -88,11 +88,15 @@ function firstOf(pem = ""): X509Certificate | undefined {
   }
 }
 
-export function serverCauses({ served, coming }: ServerChange, former: EtcdSpec | undefined, spec: EtcdSpec): Cause[] {
+export function serverCauses(
+  { served, coming }: ServerChange,
+  previous: EtcdSpec | undefined,
+  spec: EtcdSpec,
+): Cause[] {
   if (!coming) return [UNKNOWN_SERVER];
-  const unused = namesOfNobody(former, spec);
+  const unused = namesOfNobody(previous, spec);
   const lost = served.names.filter((name) => !coversName(coming.names, name) && !unused.includes(name));
-  return [...nameCauses(lost, coming, former, spec), ...keyCauses(served.key, coming.key, spec)];
+  return [...nameCauses(lost, coming, previous, spec), ...keyCauses(served.key, coming.key, spec)];
 }
 
 const UNKNOWN_SERVER: Cause = {
@@ -108,18 +112,18 @@ const UNKNOWN_SERVER: Cause = {
  * Names that are safe to lose: those of departing members, and the member wildcard, because every server certificate
  * must cover each member's own name anyway.
  */
-function namesOfNobody(former: EtcdSpec | undefined, spec: EtcdSpec): string[] {
+function namesOfNobody(previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
   if (spec.hosts)
-    return droppedHosts(former, spec).flatMap(({ name, address }) => [name, canonicalIp(address) ?? address]);
+    return droppedHosts(previous, spec).flatMap(({ name, address }) => [name, canonicalIp(address) ?? address]);
   const leaving = Array.from({ length: MAX_REPLICAS }, (_, index) => memberDnsNames(spec, spec.replicas + index));
   return [...leaving.flat(), `*.${headlessServiceName(spec)}.${namespaceDomain(spec)}`];
 }
 
-function nameCauses(lost: string[], coming: Offer, former: EtcdSpec | undefined, spec: EtcdSpec): Cause[] {
+function nameCauses(lost: string[], coming: Offer, previous: EtcdSpec | undefined, spec: EtcdSpec): Cause[] {
   if (lost.length === 0) return [];
   const { secrets, qualifiedNamesOnly, client } = spec.tls!;
   const keep =
-    qualifiedNamesOnly && !former?.tls?.qualifiedNamesOnly
+    qualifiedNamesOnly && !previous?.tls?.qualifiedNamesOnly
       ? "leave `etcd:tls.qualifiedNamesOnly` out"
       : secrets
         ? `issue the certificate in Secret ${secrets.server} with these names as well`

@@ -72,7 +72,7 @@ export class Scenario {
   /** If set, one more client writes through etcd's HTTP gateway, with the certificate in this Secret. */
   gatewayClient: { url: string; secret: string; user: EtcdUser } | undefined;
   /** Secret with the certificate that clients show before the cluster has made theirs. */
-  formerClient: string | undefined;
+  previousClient: string | undefined;
   /** Deletes objects outside of the namespace. */
   readonly #cleanUps: (() => Promise<unknown>)[] = [];
   readonly #secrets = new Map<string, SecretValue>();
@@ -225,7 +225,7 @@ export class Scenario {
   get clientSecrets(): string[] {
     const others = (["issuer", "ca", "secrets"] as const).filter((source) => source !== this.source);
     const own = [this.source, ...others].map((source) => leafSecret(this.clientShows, source));
-    return this.formerClient === undefined ? own : [...own, this.formerClient];
+    return this.previousClient === undefined ? own : [...own, this.previousClient];
   }
 
   /** The members' pods. */

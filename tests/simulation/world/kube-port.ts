@@ -7,7 +7,7 @@ import {
   type KubePort,
   type ManagedFields,
   type MetadataPatch,
-  type Right,
+  type RbacPermission,
 } from "../../../rollout/ports";
 import type { CertificateObject } from "./cert-manager";
 import { assertConventions, patchedMetadata } from "./conventions";
@@ -41,7 +41,7 @@ export class SimulatedKube implements KubePort {
     return this.world.now();
   }
 
-  async missingRights(rights: Right[]) {
+  async missingPermissions(rights: RbacPermission[]) {
     return rights.filter(({ resource, verb }) => this.world.forbidden.has(`${verb} ${resource}`));
   }
 

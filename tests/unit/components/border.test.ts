@@ -144,7 +144,7 @@ describe("an explicit provider", () => {
     const inputs = { ...toWire({ resourceUrn, spec, owner: OWNER, connection }), dryRun: true };
     const failuresAfter = async (error: Error) => {
       ports = {
-        kube: { ping: () => Promise.reject(error), missingRights: async () => [], get: async () => undefined },
+        kube: { ping: () => Promise.reject(error), missingPermissions: async () => [], get: async () => undefined },
       } as never;
       return (await rollout.check({}, inputs)).failures;
     };

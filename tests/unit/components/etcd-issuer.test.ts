@@ -97,7 +97,7 @@ describe("the check before the objects of an issuer", () => {
   });
   const healthy = {
     serves: async () => true,
-    missingRights: async () => [],
+    missingPermissions: async () => [],
     get: async () => undefined,
     issuer: async () => undefined,
   };
@@ -118,7 +118,7 @@ describe("the check before the objects of an issuer", () => {
 
   test.each([
     ["no cert-manager", { serves: async () => false }, {}, inputs(), "cert-manager is not installed"],
-    ["missing rights", { missingRights: async (all) => all.slice(-1) }, {}, inputs(), "may not list pods"],
+    ["missing rights", { missingPermissions: async (all) => all.slice(-1) }, {}, inputs(), "may not list pods"],
     [
       "the issuer of another stack",
       owned("theirs"),

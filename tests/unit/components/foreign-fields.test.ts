@@ -19,7 +19,7 @@ async function written(provider, objects, inputs, dryRun) {
     list: async () => [],
     workload: async () => undefined,
     serves: async () => true,
-    missingRights: async () => [],
+    missingPermissions: async () => [],
     issuer: async () => undefined,
     setManagers: jest.fn(),
   };

@@ -43,7 +43,7 @@ const keyOf = (state: State, title: string): Record<string, unknown> | undefined
 
 const kube = {
   serves: async () => true,
-  missingRights: async () => [],
+  missingPermissions: async () => [],
   get: async (_: string, kind: string, __: string, name: string) =>
     kind === "Secret" && name === "shop-ca-9" ? {} : undefined,
   issuer: async () => ({}),

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, EtcdHosts, EtcdIssuer } from "../../../components";
-import { casToKeep } from "../../../components/certificates/former-ca";
+import { casToKeep } from "../../../components/certificates/previous-ca";
 import { readLastUpdate, type State } from "../../../components/resources/own-state";
 import { parseSpec } from "../../../config";
 import { authority } from "../../simulation/world/leaves";

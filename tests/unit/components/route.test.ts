@@ -50,8 +50,8 @@ test("a removed resource gets the new credentials of its own namespace, and of n
   const at = (kubeSystem, namespace, token) => ({ namespace, connection: access("a", token, { kubeSystem }) });
   for (const news of [at("east", "a", "for a"), at("east", "b", "for b")]) command.noteConnection(news);
   expect(isReconnected(at("east", "a", "old"), at("east", "a", "for a"))).toBe(true);
-  expect(command.withPresentConnection(at("east", "a", "old"))).toEqual(at("east", "a", "for a"));
-  expect(command.withPresentConnection(at("west", "a", "old"))).toEqual(at("west", "a", "old"));
+  expect(command.withCurrentConnection(at("east", "a", "old"))).toEqual(at("east", "a", "for a"));
+  expect(command.withCurrentConnection(at("west", "a", "old"))).toEqual(at("west", "a", "old"));
 });
 
 describe("the same namespace and name in two Kubernetes clusters", () => {

@@ -1,5 +1,5 @@
 import { planRestarts } from "../../../commands/synth/walk";
-import { accessAfter, changeLines, classify, parseFormerSpec, parseHosts, parseSpec } from "../../../config";
+import { accessAfter, changeLines, classify, parseHosts, parsePreviousSpec, parseSpec } from "../../../config";
 import { asYaml, settledObjects } from "../../../construct/objects";
 import { summarizePlan, summaryLines } from "../../../rollout";
 import { problemsOf } from "./problems-of";
@@ -40,7 +40,7 @@ test("the first set equals a config without the key", () => {
 });
 
 test("the config that synth starts from gets the same set", () => {
-  expect(parseFormerSpec({ defaults: 2, tls: application }, {}).spec).toEqual(specOf({ tls: application }));
+  expect(parsePreviousSpec({ defaults: 2, tls: application }, {}).spec).toEqual(specOf({ tls: application }));
 });
 
 test("explicit keys bring every former value back", () => {

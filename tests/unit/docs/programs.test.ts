@@ -7,7 +7,7 @@ const read = (path: string) => readFileSync(join(__dirname, "../../..", path), "
 test.each([
   ["README.md", ["examples/cert-manager/index.ts"]],
   ["docs/hosts.md", ["examples/hosts/index.ts", "tests/unit/docs/programs/machines.ts"]],
-  ["docs/hosts-adoption.md", ["tests/unit/docs/programs/takeover.ts"]],
+  ["docs/hosts-adoption.md", ["tests/unit/docs/programs/adoption.ts"]],
 ])("the programs in %s are those of %j", (page, files) => {
   const blocks = read(page).matchAll(/^```ts\n(.*?)^```$/gms);
   expect([...blocks].map(([, program]) => program)).toEqual(files.map(read));

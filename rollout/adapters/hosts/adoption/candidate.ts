@@ -1,6 +1,6 @@
 import { codedProblem, type EtcdSpec, type HostSpec } from "../../../../config";
 import { finalStage, hostFlags } from "../../../../manifests";
-import type { ArgumentEdit, TakeoverProblem } from "../../../ports";
+import type { AdoptionProblem, ArgumentEdit } from "../../../ports";
 import type { RunningEtcd } from "./running";
 
 /** A member to be adopted, and its spec. */
@@ -44,6 +44,6 @@ export function mismatch(
   rule: string,
   fix: string,
   ...edits: ArgumentEdit[]
-): TakeoverProblem {
+): AdoptionProblem {
   return { ...codedProblem("ETCD_HOST_MISMATCH", path, value, rule, fix), edits };
 }

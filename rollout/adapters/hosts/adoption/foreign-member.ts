@@ -35,7 +35,7 @@ import type { Ssh } from "../ssh";
 import { nameIn } from "../verified-name";
 import type { UserAccess } from "./candidate";
 import { withConfigFile } from "./config-file";
-import { listingOf } from "./former-certificates";
+import { listingOf } from "./previous-certificates";
 import { type RunningEtcd, readRunning, runningScript } from "./running";
 import { caFiles, clientAuthOf, type LeafPaths, leafOfRunning, stageOfRunning, tlsOfRunning } from "./tls";
 import { adoptedDropIn } from "./unit-settings";
@@ -190,7 +190,7 @@ export class ForeignMember {
   }
 
   /** Writes what the new unit file needs from the existing installation, whose own files are left unchanged. */
-  async prepareTakeover(hosts: HostsSpec): Promise<void> {
+  async prepareAdoption(hosts: HostsSpec): Promise<void> {
     const { adopted, formerFiles } = layoutOf(hosts);
     const [content, listing] = [adoptedDropIn(this.etcd), this.certificateListing()];
     const lines = [

@@ -1,5 +1,5 @@
+export { adoptionOf, type Found } from "./adoption";
 export { ForeignMember, findForeignMember } from "./foreign-member";
-export { formerCertificatesScript, readFormerCertificates } from "./former-certificates";
 export { overwrittenPod } from "./overwritten";
+export { previousCertificatesScript, readPreviousCertificates } from "./previous-certificates";
 export { otherProgram, readRunning, runningScript } from "./running";
-export { type Found, takeoverOf } from "./takeover";

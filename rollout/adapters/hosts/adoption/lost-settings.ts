@@ -1,5 +1,5 @@
 import { ConfigError, classify, type EtcdSpec, hasFlag, minorOf } from "../../../../config";
-import type { TakeoverProblem } from "../../../ports";
+import type { AdoptionProblem } from "../../../ports";
 import { type Candidate, mismatch, nameOf, nextFlags } from "./candidate";
 import { isDefault } from "./etcd-defaults";
 import { keptDropIns } from "./unit-settings";
@@ -26,7 +26,7 @@ function chosenBy({ etcd, spec }: Candidate): [flag: string, value: string][] {
 }
 
 /** etcd's settings must not change by accident. A smaller quota, for example, can stop all writes. */
-export function lostFlags(member: Candidate): TakeoverProblem[] {
+export function lostFlags(member: Candidate): AdoptionProblem[] {
   const chosen = chosenBy(member).filter(([flag]) => !DROPPED.test(flag));
   const next = nextFlags(member);
   const compaction = lostCompaction(member, next);
@@ -37,7 +37,7 @@ export function lostFlags(member: Candidate): TakeoverProblem[] {
   return problems.length > 0 ? problems : impossibleChange(member.spec, Object.fromEntries(chosen));
 }
 
-function lostFlag(member: Candidate, flag: string, value: string): TakeoverProblem[] {
+function lostFlag(member: Candidate, flag: string, value: string): AdoptionProblem[] {
   const rule = `${nameOf(member)} runs with --${flag}=${value}, and would lose this setting`;
   const key = { "tls-min-version": "minVersion", "cipher-suites": "cipherSuites" }[flag];
   if (key === undefined) {
@@ -51,7 +51,7 @@ function lostFlag(member: Candidate, flag: string, value: string): TakeoverProbl
 }
 
 /** `defaults: 2` would replace the current retention with one that nobody asked for. */
-function lostCompaction(member: Candidate, next: Record<string, string>): TakeoverProblem[] {
+function lostCompaction(member: Candidate, next: Record<string, string>): AdoptionProblem[] {
   const { spec, etcd } = member;
   const { "auto-compaction-retention": retention = "0", "auto-compaction-mode": mode = "periodic" } = etcd.flags;
   const isRecommended = spec.defaults === 2 && spec.settings?.autoCompaction?.retention === "1h";
@@ -64,7 +64,7 @@ function lostCompaction(member: Candidate, next: Record<string, string>): Takeov
 }
 
 /** Keys, revocation lists and logs stay where they are, and keep their owner. */
-function unreadableFiles(member: Candidate, chosen: [string, string][]): TakeoverProblem[] {
+function unreadableFiles(member: Candidate, chosen: [string, string][]): AdoptionProblem[] {
   const { user } = member.etcd;
   const wanted = member.spec.hosts!.user;
   const [flag] = chosen.find(([, value]) => /(^|[=,])\//.test(value)) ?? [];
@@ -74,7 +74,7 @@ function unreadableFiles(member: Candidate, chosen: [string, string][]): Takeove
 }
 
 /** During the rolling restart, some members have the old flags and some have the new ones. */
-function impossibleChange(spec: EtcdSpec, flags: Record<string, string>): TakeoverProblem[] {
+function impossibleChange(spec: EtcdSpec, flags: Record<string, string>): AdoptionProblem[] {
   const { "tls-min-version": _, "cipher-suites": __, ...extraArgs } = flags;
   try {
     classify({ ...spec, settings: {}, extraArgs }, spec);
@@ -101,7 +101,7 @@ function missingVariables({ spec, etcd }: Candidate): [name: string, value: stri
   );
 }
 
-export function lostVariables(member: Candidate): TakeoverProblem[] {
+export function lostVariables(member: Candidate): AdoptionProblem[] {
   return missingVariables(member)
     .filter(([name]) => READ.test(name))
     .map(([name, value]) => {

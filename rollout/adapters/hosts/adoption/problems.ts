@@ -1,5 +1,5 @@
 import { CLIENT_PORT, canonicalIp, goBoolean, isSupported, METRICS_PORT, minorOf, PEER_PORT } from "../../../../config";
-import type { TakeoverProblem } from "../../../ports";
+import type { AdoptionProblem } from "../../../ports";
 import { type Candidate, hostOfCandidate, mismatch, nameOf, nextFlags } from "./candidate";
 import { lostFlags, lostVariables } from "./lost-settings";
 import { tlsProblems } from "./tls-problems";
@@ -8,7 +8,7 @@ import { clientUrls, hostOf, isLoopback, urlsOf } from "./urls";
 import { userProblems } from "./user";
 
 /** Why a running member cannot be adopted as the spec describes it. */
-export function problemsOf(member: Candidate): TakeoverProblem[] {
+export function problemsOf(member: Candidate): AdoptionProblem[] {
   const impossible = impossibleFlags(member);
   if (impossible.length > 0) return impossible;
   const checks = [
@@ -26,7 +26,7 @@ export function problemsOf(member: Candidate): TakeoverProblem[] {
   return checks.flatMap((check) => [...check(member)]);
 }
 
-function impossibleFlags(member: Candidate): TakeoverProblem[] {
+function impossibleFlags(member: Candidate): AdoptionProblem[] {
   const { flags } = member.etcd;
   const { "config-file": file, "wal-dir": wal, "data-dir": data } = flags;
   if (file !== undefined && Object.keys(flags).length <= 2) {
@@ -57,7 +57,7 @@ function impossibleFlags(member: Candidate): TakeoverProblem[] {
     );
 }
 
-function* identity(member: Candidate): Iterable<TakeoverProblem> {
+function* identity(member: Candidate): Iterable<AdoptionProblem> {
   const { spec, etcd, ordinal } = member;
   const name = nameOf(member);
   const { name: found = "default", "data-dir": data } = etcd.flags;
@@ -74,10 +74,10 @@ function* identity(member: Candidate): Iterable<TakeoverProblem> {
 }
 
 /** An upgrade must be a separate update, so that until then the user can go back to the old unit file. */
-function program(member: Candidate): TakeoverProblem[] {
+function program(member: Candidate): AdoptionProblem[] {
   const { spec, etcd, lacksBinary } = member;
   const { version, program: path } = etcd;
-  const problems: TakeoverProblem[] = [];
+  const problems: AdoptionProblem[] = [];
   if (version !== undefined && isSupported(version) && minorOf(version) !== minorOf(spec.version)) {
     const rule = `${nameOf(member)} runs etcd ${version}, and members are taken over with the release that they run`;
     const fix = `Set version to ${version}, and change it in a later update`;
@@ -90,7 +90,7 @@ function program(member: Candidate): TakeoverProblem[] {
   return problems;
 }
 
-function ports(member: Candidate): TakeoverProblem[] {
+function ports(member: Candidate): AdoptionProblem[] {
   const expected = [
     ["listen-client-urls", CLIENT_PORT],
     ["listen-peer-urls", PEER_PORT],
@@ -102,7 +102,7 @@ function ports(member: Candidate): TakeoverProblem[] {
   });
 }
 
-function httpPort(member: Candidate): TakeoverProblem[] {
+function httpPort(member: Candidate): AdoptionProblem[] {
   const wanted = member.spec.settings?.httpPort;
   const found = [...new Set(urlsOf(member.etcd, "listen-client-http-urls").map(({ port }) => port))];
   if (found.every((port) => port === String(wanted))) return [];
@@ -121,7 +121,7 @@ function httpPort(member: Candidate): TakeoverProblem[] {
 }
 
 /** Clients and peers must still reach the member at its current addresses. */
-function addresses(member: Candidate): TakeoverProblem[] {
+function addresses(member: Candidate): AdoptionProblem[] {
   const { spec, ordinal, etcd } = member;
   const { name, address } = hostOfCandidate(member);
   const advertised = urlsOf(etcd, "initial-advertise-peer-urls").map(hostOf);
@@ -145,7 +145,7 @@ function addresses(member: Candidate): TakeoverProblem[] {
 
 const ALL = ["0.0.0.0", "::"];
 
-function listeners(member: Candidate, listenAddress: string): TakeoverProblem[] {
+function listeners(member: Candidate, listenAddress: string): AdoptionProblem[] {
   const name = nameOf(member);
   const found = clientUrls(member.etcd).map(hostOf);
   const lost = found.filter((host) => ![listenAddress, "127.0.0.1", "localhost"].includes(host));

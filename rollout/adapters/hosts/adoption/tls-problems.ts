@@ -1,11 +1,11 @@
 import { canonicalIp } from "../../../../config";
-import type { ArgumentEdit, TakeoverProblem } from "../../../ports";
+import type { AdoptionProblem, ArgumentEdit } from "../../../ports";
 import { type Candidate, mismatch, nameOf } from "./candidate";
 import { caFiles, clientAuthOf, leafOfRunning } from "./tls";
 import { clientUrls, hostOf, isLoopback, schemeOf, urlsOf } from "./urls";
 
 /** The member must keep accepting the same clients, and no others. */
-export function* tlsProblems(member: Candidate): Iterable<TakeoverProblem> {
+export function* tlsProblems(member: Candidate): Iterable<AdoptionProblem> {
   const { spec, etcd } = member;
   const name = nameOf(member);
   const clients = clientUrls(etcd).map(schemeOf);
@@ -41,7 +41,7 @@ const AUTH_NOW = {
   none: "admits clients without a certificate",
 };
 
-function* authProblems(member: Candidate): Iterable<TakeoverProblem> {
+function* authProblems(member: Candidate): Iterable<AdoptionProblem> {
   const [found, wanted = "required"] = [clientAuthOf(member.etcd), member.spec.tls?.client.auth];
   if (found === wanted) return;
   const fix = `Set it to ${found}, and change it in a later update`;
@@ -49,7 +49,7 @@ function* authProblems(member: Candidate): Iterable<TakeoverProblem> {
   yield mismatch("tls.client.auth", wanted, `${nameOf(member)} ${AUTH_NOW[found]}`, fix, edit);
 }
 
-function* plaintextProblems(member: Candidate): Iterable<TakeoverProblem> {
+function* plaintextProblems(member: Candidate): Iterable<AdoptionProblem> {
   const { spec, etcd } = member;
   const plain = clientUrls(etcd).filter((url) => schemeOf(url) === "http");
   const hasOthers = clientUrls(etcd).some((url) => !isLoopback(hostOf(url)));

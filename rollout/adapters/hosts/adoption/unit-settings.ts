@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { layoutOf, OPEN_FILES } from "../../../../manifests";
-import type { TakeoverProblem } from "../../../ports";
+import type { AdoptionProblem } from "../../../ports";
 import { DEFINES_PROCESS } from "../scripts";
 import { type Candidate, mismatch, nameOf } from "./candidate";
 import type { RunningEtcd } from "./running";
@@ -78,7 +78,7 @@ export function adoptedDropIn(etcd: RunningEtcd): string | undefined {
 }
 
 /** A drop-in in another directory belongs to a package, or also applies to other services. */
-export function unitProblems(member: Candidate): TakeoverProblem[] {
+export function unitProblems(member: Candidate): AdoptionProblem[] {
   const hosts = member.spec.hosts!;
   const { dropIns } = layoutOf(hosts);
   return replacedDropIns(member.etcd)

@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import type { HostsSpec } from "../../../../config";
 import { quote, shellScript } from "../../../../manifests";
-import type { TakeoverProblem } from "../../../ports";
+import type { AdoptionProblem } from "../../../ports";
 import { SECTION, sectionsOf } from "../scripts";
 import { type Candidate, mismatch, nameOf, type UserAccess } from "./candidate";
 import type { RunningEtcd } from "./running";
@@ -31,7 +31,7 @@ export function readAccess({ user }: HostsSpec, output: string): UserAccess {
 }
 
 /** The member must be able to start as the spec's user. */
-export function userProblems(member: Candidate): TakeoverProblem[] {
+export function userProblems(member: Candidate): AdoptionProblem[] {
   const { closedPath, lacksGroup } = member.access ?? {};
   const [wanted, found] = [member.spec.hosts!.user, member.etcd.user];
   if (closedPath !== undefined && ![found, "root"].includes(wanted)) {

@@ -14,7 +14,7 @@ export interface CredentialFiles {
 
 /** What leads to a client's files: a scenario, or a cluster of another program. */
 export type ClientPlace = Pick<Scenario, "kube" | "namespace" | "clientSecrets"> &
-  Partial<Pick<Scenario, "formerClient">>;
+  Partial<Pick<Scenario, "previousClient">>;
 
 /**
  * Copies the client's certificate and the trust bundle from the cluster to files, as soon as both exist. Keeps the last
@@ -73,8 +73,8 @@ export class CredentialMirror {
     const leaf = (secret?.data ?? {}) as Record<string, string>;
     const trusted = (bundle?.data as Record<string, string> | undefined)?.["ca.crt"];
     // Clients from before the cluster trust the CA of their own certificate until there is a trust bundle.
-    const isFormer = secret?.metadata.name === this.scenario.formerClient;
-    const ca = trusted ?? (isFormer && leaf["ca.crt"] && Buffer.from(leaf["ca.crt"], "base64").toString());
+    const isPrevious = secret?.metadata.name === this.scenario.previousClient;
+    const ca = trusted ?? (isPrevious && leaf["ca.crt"] && Buffer.from(leaf["ca.crt"], "base64").toString());
     const [certificate, key] = [leaf["tls.crt"], leaf["tls.key"]];
     if (!ca || !certificate || !key) return;
     const state = [ca, certificate, key].join();

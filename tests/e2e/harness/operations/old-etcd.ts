@@ -50,7 +50,7 @@ export async function startOld(scenario: Scenario, scheme: Scheme = "http"): Pro
   const isSecure = scheme === "https";
   if (isSecure) {
     await issueOld(scenario);
-    scenario.formerClient = OLD;
+    scenario.previousClient = OLD;
   }
   const labels = { app: OLD };
   const metadata = { name: OLD, namespace, labels };

@@ -24,7 +24,7 @@ import { HostsWorld } from "./world";
 const ATTEMPTS = 15;
 
 /** Advice to run one update with the config from before. */
-const FORMER_CONFIG = /Update with etcd:tls as before|^etcd:hosts\[.*Leave it out until/;
+const PREVIOUS_CONFIG = /Update with etcd:tls as before|^etcd:hosts\[.*Leave it out until/;
 
 /** The state that an update asks for. */
 export interface HostGoal {
@@ -118,7 +118,7 @@ export class HostsScenario {
         if (this.faults.killsAlone && !(error instanceof EngineKilled))
           this.invariants.fail(`an update failed although nothing went wrong: ${error.message}`);
         this.followAdvice(error.message);
-        if (this.reached && FORMER_CONFIG.test(error.message))
+        if (this.reached && PREVIOUS_CONFIG.test(error.message))
           await this.once(this.request(this.reached)).catch(({ message }) => this.failures.push(message));
         if (back && error instanceof EngineKilled) asked = back;
         // Somebody reads the error and runs the update again, in half a minute.

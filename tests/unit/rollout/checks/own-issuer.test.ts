@@ -5,13 +5,13 @@ import { ownIssuerSpec } from "../../../simulation/world/specs";
 
 const own = ownIssuerOf(ownIssuerSpec());
 const parent = (kind, apiGroup = "cert-manager.io") => ({ issuerRef: { name: "root", kind, apiGroup } });
-const kube = { serves: async () => true, missingRights: async () => [], issuer: async () => undefined };
+const kube = { serves: async () => true, missingPermissions: async () => [], issuer: async () => undefined };
 const text = async (problems) => (await problems).map(describeProblem).join("\n");
 
 test.each([
   [{}, {}, /^$/],
   [{}, { serves: async () => false }, /^etcd:tls.issuer: .*cert-manager/],
-  [{}, { missingRights: async (rights) => rights.slice(0, 1) }, /may not/],
+  [{}, { missingPermissions: async (rights) => rights.slice(0, 1) }, /may not/],
   [parent("Issuer"), {}, /tls.issuer.issuerRef.name = "root": Issuer data\/root does not exist/],
   [parent("ClusterIssuer"), {}, /: ClusterIssuer root does not exist/],
   [parent("Issuer"), { issuer: async () => ({}) }, /^$/],

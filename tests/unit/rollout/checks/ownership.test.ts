@@ -30,7 +30,7 @@ test.each<[string, string, OwnerClaim, boolean]>([
   [
     "a name without id, of this stack before it was renamed",
     "acme/shop/cats",
-    { owner: `acme/shop/pets ${ID}`, formerOwner: "acme/shop/cats" },
+    { owner: `acme/shop/pets ${ID}`, previousOwner: "acme/shop/cats" },
     true,
   ],
   [

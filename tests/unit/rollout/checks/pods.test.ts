@@ -35,7 +35,7 @@ async function warnings(from, to, admit, served?: string): Promise<string[]> {
       expect(options).toEqual({ dryRun: true });
       return object.kind === "Pod" ? admit(object) : ports.kube.apply(object, options);
     };
-    const kube = override(ports.kube, { missingRights: async () => [], apply });
+    const kube = override(ports.kube, { missingPermissions: async () => [], apply });
     return (await preview({ ...ports, kube }, to, state)).warnings;
   });
 }

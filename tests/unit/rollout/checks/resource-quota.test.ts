@@ -12,7 +12,7 @@ async function said({ hard, used = {}, running = 0, config = {}, pod = podWith("
   const quota = { metadata: { name: "team" }, spec: { scopes }, status: { hard, used } };
   const cluster = {
     spec,
-    ports: { kube: { missingRights: async () => [], list: async () => [quota] } },
+    ports: { kube: { missingPermissions: async () => [], list: async () => [quota] } },
     allPods: async () => Array.from({ length: running }, (_, ordinal) => ({ ordinal })),
     get: async (_, __, name) => (Number(name.at(-1)) < running ? { spec: podWith("100m") } : undefined),
   };

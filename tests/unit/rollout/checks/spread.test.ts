@@ -14,7 +14,7 @@ async function notes(places: string, nodes: ReturnType<typeof node>[], { pod = {
   const pods = places.split(" ").map((place, ordinal) => ({ name: `db-${ordinal}`, node: place }));
   const { spec } = parseSpec({ name: "db", replicas: pods.length, pod });
   const kube = {
-    missingRights: async () => missing,
+    missingPermissions: async () => missing,
     get: async (...args: string[]) => nodes.find(({ metadata }) => metadata.name === args[3]),
     list: async () => nodes,
   };
@@ -63,7 +63,7 @@ describe("among many nodes", () => {
   const { spec } = parseSpec({ pod: { nodeSelector: { disk: "ssd" } } });
   const cluster = (calls) => ({
     spec,
-    ports: { kube: { missingRights: async () => [], get: async (...args) => node(args[3]), ...calls } },
+    ports: { kube: { missingPermissions: async () => [], get: async (...args) => node(args[3]), ...calls } },
   });
   const late = () => Promise.reject(new Failure("unreached", "no answer in time"));
 
@@ -87,7 +87,7 @@ describe("among many nodes", () => {
 describe("before members restart", () => {
   async function warnings(places: string, pod: object) {
     const { spec } = parseSpec({ pod });
-    const kube = { missingRights: async () => [], list: async () => all("a1 a2 b1 c1") };
+    const kube = { missingPermissions: async () => [], list: async () => all("a1 a2 b1 c1") };
     const pods = places.split(" ").map((place) => ({ node: place }));
     return (await placementWarnings({ spec, ports: { kube } } as never, pods as never)).join();
   }

@@ -13,7 +13,7 @@ const claimOf = (storageClassName, storage, more) => ({
 });
 
 test("who may not read StorageClasses is not refused for one", async () => {
-  const kube = { missingRights: async (rights) => rights, get: async () => undefined };
+  const kube = { missingPermissions: async (rights) => rights, get: async () => undefined };
   expect(await classProblems({ ports: { kube }, spec: inClass("fast") })).toEqual([]);
 });
 
@@ -52,7 +52,7 @@ test.each([
   [true, 2],
   [false, 0],
 ])("the Jobs go with the cluster, if the user may delete them: %s", async (may, count) => {
-  const kube = { missingRights: async (rights) => (may ? [] : rights), delete: jest.fn() };
+  const kube = { missingPermissions: async (rights) => (may ? [] : rights), delete: jest.fn() };
   const spec = plainSpec(3, { backup: { schedule: "@daily" } });
   await forgetCluster({ spec, ports: { kube }, workload: async () => undefined });
   expect(kube.delete.mock.calls.filter(([, kind]) => kind === "Job")).toHaveLength(count);

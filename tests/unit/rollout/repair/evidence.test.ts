@@ -32,7 +32,7 @@ function observation(seen: Seen): Observation {
     ...((ordinal === 1 || (ordinal === 2 && seen.both)) && pod),
   }));
   const kube = {
-    missingRights: async (rights: object[]) => (forbidden ? rights : []),
+    missingPermissions: async (rights: object[]) => (forbidden ? rights : []),
     get: async (_: string, __: string, ___: string, name: string) =>
       name === "data-db-1" ? (gone ? undefined : { metadata: claim }) : { metadata: MARKED },
   };

@@ -132,7 +132,7 @@ export class Still {
       get: (apiVersion, kind, _, name) =>
         isClaim(apiVersion, kind) ? this.claims.find(({ metadata }) => metadata.name === name) : undefined,
       list: () => [],
-      missingRights: () => [],
+      missingPermissions: () => [],
       configMapData: () => ({ "ledger.json": JSON.stringify(this.ledger) }),
       ...this.recording("evict", "deletePod", "delete", "apply"),
     };

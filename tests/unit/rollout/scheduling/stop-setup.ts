@@ -47,7 +47,8 @@ export async function ask({
   const lists = { Node: nodes, ResourceQuota: [], PodDisruptionBudget: [], ...listed };
   const asked = [];
   const kube = {
-    missingRights: async (rights) => rights.filter(({ verb, resource }) => forbidden.includes(`${verb} ${resource}`)),
+    missingPermissions: async (rights) =>
+      rights.filter(({ verb, resource }) => forbidden.includes(`${verb} ${resource}`)),
     get: async (_, kind, __, name) =>
       kind === "PersistentVolumeClaim"
         ? { metadata: { name }, spec: { volumeName: "volume" } }

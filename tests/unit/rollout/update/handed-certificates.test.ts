@@ -21,7 +21,7 @@ const ports = {
   },
   report: { step: () => {} },
   members: { ping: accepted, workload: accepted },
-  hosts: { occupied: accepted, takeover: accepted },
+  hosts: { occupied: accepted, adoption: accepted },
 } as unknown as HostsPorts;
 
 async function verdicts(ca: Authority, leaf: IssueOptions = {}, wanted = spec): Promise<string[]> {

@@ -33,8 +33,12 @@ function asReader(ports, refused) {
         },
       ]),
     );
-  const missingRights = async (rights) => rights.filter(({ verb, resource }) => !grants(verb, resource));
-  return { ...ports, kube: { ...limited(ports.kube, allows), missingRights }, etcd: limited(ports.etcd, () => false) };
+  const missingPermissions = async (rights) => rights.filter(({ verb, resource }) => !grants(verb, resource));
+  return {
+    ...ports,
+    kube: { ...limited(ports.kube, allows), missingPermissions },
+    etcd: limited(ports.etcd, () => false),
+  };
 }
 
 async function readerPreview({ faults, state }, spec) {

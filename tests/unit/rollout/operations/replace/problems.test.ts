@@ -16,9 +16,9 @@ test("the problems of a new host are told as those of its entry, not of a replac
 });
 
 test("a member that has moved is stale, and is looked for on its former machine", async () => {
-  const formerPod = async ({ name }) => ({ name: `${name}@former` });
-  const slot = new HostSlot(clusterOf(specOf(), { hosts: { formerPod } }), { token: "db-1" });
+  const previousPod = async ({ name }) => ({ name: `${name}@former` });
+  const slot = new HostSlot(clusterOf(specOf(), { hosts: { previousPod } }), { token: "db-1" });
   expect(await slot.isStale({ peerUrls: ["http://10.9.9.9:2380"] })).toBe(true);
-  expect(await slot.formerPod([{ name: "db-0", ready: true }, { name: "db-1" }])).toEqual({ name: "db-1@former" });
-  expect(await slot.formerPod([{ name: "db-1", ready: true }])).toEqual({ name: "db-1", ready: true });
+  expect(await slot.previousPod([{ name: "db-0", ready: true }, { name: "db-1" }])).toEqual({ name: "db-1@former" });
+  expect(await slot.previousPod([{ name: "db-1", ready: true }])).toEqual({ name: "db-1", ready: true });
 });

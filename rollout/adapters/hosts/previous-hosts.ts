@@ -5,12 +5,12 @@ import { releaseScript } from "./data-scripts";
 import type { Host } from "./host";
 
 /** Includes the address, because the member's new machine may have the same name. */
-export function formerPodName({ name, address }: HostSpec): string {
+export function previousPodName({ name, address }: HostSpec): string {
   return `${name}@${address}`;
 }
 
 /** The hosts from the last update that were removed from the config. Any of them may be dead. */
-export class FormerHosts {
+export class PreviousHosts {
   /** Remembers failed hosts, so that a dead one costs only one timeout. */
   private readonly silent = new Map<string, Error>();
 
@@ -22,7 +22,7 @@ export class FormerHosts {
   async pod(name: string): Promise<LivePod | undefined> {
     const read = async (host: Host): Promise<LivePod | undefined> => {
       const pod = await host.pod();
-      return pod && { host: name, ...pod, name: formerPodName(host.place) };
+      return pod && { host: name, ...pod, name: previousPodName(host.place) };
     };
     return this.ask(name, read).catch(() => undefined);
   }

@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../../../config";
 import { layoutOf, trustRevision } from "../../../../manifests";
-import type { Takeover, TakeoverProblem } from "../../../ports";
+import type { AdoptionProblem, HostsAdoption } from "../../../ports";
 import { type Candidate, mismatch, nameOf, nextFlags } from "./candidate";
 import { settingWarnings } from "./lost-settings";
 import { listenerWarnings, problemsOf } from "./problems";
@@ -20,14 +20,14 @@ const CONTAINERS =
   "etcd in a container cannot be adopted: create a new cluster, and restore a snapshot into it (docs/hosts-adoption.md)";
 
 /** Plans the adoption of all members that somebody else set up. `found` has one entry per host. */
-export function takeoverOf(spec: EtcdSpec, found: Found[]): Takeover {
+export function adoptionOf(spec: EtcdSpec, found: Found[]): HostsAdoption {
   const members = found.flatMap(({ etcd, ...host }, ordinal) => (etcd ? [{ ...host, spec, ordinal, etcd }] : []));
   const problems = [
     ...found.flatMap(({ etcd, isOwn, other }, ordinal) => (etcd || isOwn ? [] : [notRunning(spec, ordinal, other)])),
     ...members.flatMap(problemsOf),
   ];
   // Settings that all members share are reported once.
-  const isSame = (one: TakeoverProblem, other: TakeoverProblem): boolean =>
+  const isSame = (one: AdoptionProblem, other: AdoptionProblem): boolean =>
     one.path === other.path && one.fix === other.fix;
   const distinct = problems.filter((problem, i) => problems.findIndex((each) => isSame(each, problem)) === i);
   const [ca] = spec.tls?.trustedCAs ?? [];
@@ -48,7 +48,7 @@ export function takeoverOf(spec: EtcdSpec, found: Found[]): Takeover {
   };
 }
 
-function notRunning({ hosts }: EtcdSpec, ordinal: number, other: string | undefined): TakeoverProblem {
+function notRunning({ hosts }: EtcdSpec, ordinal: number, other: string | undefined): AdoptionProblem {
   const { service, members } = hosts!;
   const { name } = members[ordinal]!;
   if (other)
@@ -57,7 +57,7 @@ function notRunning({ hosts }: EtcdSpec, ordinal: number, other: string | undefi
   return mismatch("adopt", true, `${name} runs no etcd as the service ${service}`, fix);
 }
 
-function unevenDataDirs({ hosts }: EtcdSpec, members: Candidate[]): TakeoverProblem[] {
+function unevenDataDirs({ hosts }: EtcdSpec, members: Candidate[]): AdoptionProblem[] {
   const paths = new Set(members.map(({ etcd }) => etcd.flags["data-dir"]));
   if (paths.size < 2) return [];
   const rule = `must be the same on all hosts, but the members use ${[...paths].join(", ")}`;

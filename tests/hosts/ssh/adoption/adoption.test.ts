@@ -1,5 +1,5 @@
 import { parseHosts } from "../../../../config";
-import { readRunning, takeoverOf } from "../../../../rollout/adapters/hosts/adoption";
+import { adoptionOf, readRunning } from "../../../../rollout/adapters/hosts/adoption";
 import { withConfigFile } from "../../../../rollout/adapters/hosts/adoption/config-file";
 import { readAccess } from "../../../../rollout/adapters/hosts/adoption/user";
 import { handMadeUnit } from "../hand-made";
@@ -44,13 +44,13 @@ function printed(
     .join("");
 }
 
-function takeover(raw: Record<string, unknown>, setup?: Setup, text = handMadeUnit([host], host, tls)) {
+function adoption(raw: Record<string, unknown>, setup?: Setup, text = handMadeUnit([host], host, tls)) {
   const { spec } = parseHosts({ hosts: [{ name: host.name, address: host.address }], tls: {}, ...raw }, ["server"]);
-  return takeoverOf(spec, [{ etcd: readRunning(printed(text, setup)), isOwn: false }]);
+  return adoptionOf(spec, [{ etcd: readRunning(printed(text, setup)), isOwn: false }]);
 }
 
-const problemsIn = (...given: Parameters<typeof takeover>) =>
-  takeover(...given).problems.map(({ path, rule, fix }) => `${path}: ${rule}. ${fix}`);
+const problemsIn = (...given: Parameters<typeof adoption>) =>
+  adoption(...given).problems.map(({ path, rule, fix }) => `${path}: ${rule}. ${fix}`);
 
 test("the flags of the command line and of the environment are read, and the command line wins", () => {
   const text = handMadeUnit([host], host, tls);
@@ -77,7 +77,7 @@ test("a member of this program, and a service that is no etcd, are not found", (
 });
 
 test("the usual service file can be taken over; the notes say what stays and which flags change", () => {
-  const { notes, problems, warnings } = takeover({});
+  const { notes, problems, warnings } = adoption({});
   expect(warnings).toEqual([]);
   expect({ notes, problems }).toMatchInlineSnapshot(`
 {
@@ -103,7 +103,7 @@ test("the usual service file can be taken over; the notes say what stays and whi
 test("members with the same change share a line", () => {
   const { spec } = parseHosts({ hosts: hosts.map(({ name, address }) => ({ name, address })) });
   const found = hosts.map((each) => ({ etcd: readRunning(printed(handMadeUnit(hosts, each))), isOwn: false }));
-  const { problems, notes } = takeoverOf(spec, found);
+  const { problems, notes } = adoptionOf(spec, found);
   expect(problems).toEqual([]);
   expect(notes).toContain("controller-0, controller-1: --initial-cluster-state: new => (none)");
 });
@@ -223,7 +223,7 @@ test.each<[string, Record<string, unknown>, Setup]>([
 
 test("a host without etcd is refused, but not one that an interrupted takeover has finished", () => {
   const { spec } = parseHosts({ hosts: hosts.map(({ name, address }) => ({ name, address })) });
-  const { problems } = takeoverOf(spec, [{ isOwn: true }, { isOwn: false }]);
+  const { problems } = adoptionOf(spec, [{ isOwn: true }, { isOwn: false }]);
   expect(problems.map(({ rule }) => rule)).toEqual(["controller-1 runs no etcd as the service etcd"]);
 });
 
@@ -231,14 +231,14 @@ test("with several members, each must keep the address that the others know", ()
   const moved = hosts.map(({ name }, i) => ({ name, address: `192.168.0.1${i}`, listenAddress: "0.0.0.0" }));
   const { spec } = parseHosts({ hosts: moved });
   const found = hosts.map((each) => ({ etcd: readRunning(printed(handMadeUnit(hosts, each))), isOwn: false }));
-  expect(takeoverOf(spec, found).problems.map(({ path, fix }) => `${path}: ${fix}`)).toEqual([
+  expect(adoptionOf(spec, found).problems.map(({ path, fix }) => `${path}: ${fix}`)).toEqual([
     "etcd:hosts[controller-0].address: Set the address to 10.240.0.10",
     "etcd:hosts[controller-1].address: Set the address to 10.240.0.11",
   ]);
 });
 
 test("each setting of a unit and of a drop-in that starts etcd is kept or named", () => {
-  const { problems, notes, warnings } = takeover(
+  const { problems, notes, warnings } = adoption(
     {},
     {
       unit: "[Unit]\nAfter=network.target data.mount\n[Service]\nNice=-5\nLimitNOFILE=40000\nExecStartPre=/unlock\n",
@@ -257,13 +257,13 @@ test("each setting of a unit and of a drop-in that starts etcd is kept or named"
 });
 
 test("a member that only its host could reach gets a warning", () => {
-  const { warnings } = takeover({}, { arguments: ["--listen-client-urls=https://127.0.0.1:2379"] });
+  const { warnings } = adoption({}, { arguments: ["--listen-client-urls=https://127.0.0.1:2379"] });
   expect(warnings).toEqual([expect.stringContaining("begins to serve clients at 10.240.0.10")]);
 });
 
 test("a container is named, with the way out", () => {
   const { spec } = parseHosts({ hosts: [{ name: host.name, address: host.address }] });
-  const [{ rule, fix }] = takeoverOf(spec, [{ isOwn: false, other: "/usr/bin/docker" }]).problems;
+  const [{ rule, fix }] = adoptionOf(spec, [{ isOwn: false, other: "/usr/bin/docker" }]).problems;
   expect(`${rule}. ${fix}`).toMatch(/runs \/usr\/bin\/docker instead of etcd. .* restore a snapshot/);
 });
 
@@ -301,7 +301,7 @@ describe("a config file", () => {
 
   test.each(["", "name: [one"])("that is gone or damaged is refused: %j", (text) => {
     const { spec } = parseHosts({ hosts: [{ name: host.name, address: host.address }] });
-    const { problems } = takeoverOf(spec, [{ etcd: withConfigFile(running, text), isOwn: false }]);
+    const { problems } = adoptionOf(spec, [{ etcd: withConfigFile(running, text), isOwn: false }]);
     expect(problems.map(({ fix }) => fix)).toEqual(["Restore the file with which etcd was started"]);
   });
 });
@@ -311,7 +311,7 @@ describe("a member that runs as another user", () => {
   const adopt = (closed: string, group = "") => {
     const etcd = readRunning(printed(handMadeUnit([host], host), { user: "kv" }));
     const output = `pulumi-etcd-section closed\n${closed}\npulumi-etcd-section group\n${group}\n`;
-    return takeoverOf(spec, [{ etcd, isOwn: false, access: readAccess(spec.hosts!, output) }]);
+    return adoptionOf(spec, [{ etcd, isOwn: false, access: readAccess(spec.hosts!, output) }]);
   };
 
   test.each(["", "etcd /var/lib"])("gets the user of the config, with a warning: %j", (closed) => {

@@ -1,5 +1,5 @@
 import { quote, shellScript } from "../../../../manifests";
-import type { FormerCertificate } from "../../../ports";
+import type { PreviousCertificate } from "../../../ports";
 import { SECTION, sectionsOf } from "../scripts";
 
 /** Lists the certificates in the same directories as these files, except for system CA directories. */
@@ -12,7 +12,7 @@ export function listingOf(paths: string[]): string {
 }
 
 /** Prints the certificates whose paths a command lists, without any key that is in the same file. */
-export function formerCertificatesScript(listing: string): string {
+export function previousCertificatesScript(listing: string): string {
   return shellScript([
     `${listing} | while read -r path; do`,
     `  echo "${SECTION}$path"`,
@@ -22,6 +22,6 @@ export function formerCertificatesScript(listing: string): string {
   ]);
 }
 
-export function readFormerCertificates(host: string, output: string): FormerCertificate[] {
+export function readPreviousCertificates(host: string, output: string): PreviousCertificate[] {
   return Object.entries(sectionsOf(output)).map(([path, certificate]) => ({ host, path, certificate }));
 }

@@ -6,12 +6,12 @@ import { runError } from "../arguments/run-error";
  *
  * @throws RunError if Pulumi would replace one of them in place.
  */
-export function casToKeep(former: CaSpec[], present: CaSpec | undefined): CaSpec[] {
-  const replaced = former.find(({ generation }) => generation === present?.generation);
-  if (present && replaced && !isSameCa(replaced, present)) {
+export function casToKeep(previous: CaSpec[], current: CaSpec | undefined): CaSpec[] {
+  const replaced = previous.find(({ generation }) => generation === current?.generation);
+  if (current && replaced && !isSameCa(replaced, current)) {
     const rule = "cannot keep the old CA if its subject or key changes within one generation";
-    const fix = `Set etcd:tls.ca.generation to ${Math.max(...former.map(({ generation }) => generation)) + 1} as well`;
+    const fix = `Set etcd:tls.ca.generation to ${Math.max(...previous.map(({ generation }) => generation)) + 1} as well`;
     throw runError(describeProblem(problem("tls.pauseCAChange", true, rule, fix)));
   }
-  return former.filter((each) => each !== replaced);
+  return previous.filter((each) => each !== replaced);
 }

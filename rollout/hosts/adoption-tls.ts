@@ -1,6 +1,6 @@
 import { canonicalIp, codedProblem, hostSans } from "../../config";
 import { type HostsCluster, readBundle } from "../cluster";
-import type { ArgumentEdit, LivePod, Takeover, TakeoverProblem } from "../ports";
+import type { AdoptionProblem, ArgumentEdit, HostsAdoption, LivePod } from "../ports";
 import { askedOffer, certificatesOf, coversName, endOf, firstEndingCa } from "../x509";
 import type { HostsRequest } from "./actions";
 import { Code } from "./arguments-block";
@@ -21,9 +21,9 @@ interface Present {
 export async function sourceProblems(
   cluster: HostsCluster,
   request: HostsRequest,
-  { requiredNames = [], problems }: Takeover,
+  { requiredNames = [], problems }: HostsAdoption,
   pods: LivePod[],
-): Promise<TakeoverProblem[]> {
+): Promise<AdoptionProblem[]> {
   const { ports, spec } = cluster;
   const [bundle, byHost] = await Promise.all([readBundle(cluster), serverLeaves(cluster)]);
   const leaves = [...byHost.values()];
@@ -34,16 +34,16 @@ export async function sourceProblems(
     return ca !== undefined && endOf(ca) < now;
   });
   const isOver = pods.some(({ stranded }) => stranded === "expired");
-  const present: Present = { leaves, expired: isOver ? (isCaOver ? "ca" : "certificates") : undefined };
+  const current: Present = { leaves, expired: isOver ? (isCaOver ? "ca" : "certificates") : undefined };
   // The printed block of arguments corrects the names or addresses of these hosts.
   const wrong = problems.filter(({ path }) => /^etcd:hosts\[.*\.(name|address)$/.test(path)).map(({ value }) => value);
-  const lost = lostNames(request, present, wrong);
+  const lost = lostNames(request, current, wrong);
   const forIssued = [...nameEdits(lost), ...requiredNames];
   if (!request.ownServer) {
     const [fault] = await handedProblems(ports, request);
-    return !spec.tls || (fault && isNoNewCertificate(request, present))
-      ? [noSource(present, request.leaves.server && fault, forIssued)]
-      : pauseProblems(request, present);
+    return !spec.tls || (fault && isNoNewCertificate(request, current))
+      ? [noSource(current, request.leaves.server && fault, forIssued)]
+      : pauseProblems(request, current);
   }
   const flagged = requiredNames.length > 0 && !Object.keys(spec.extraArgs).some((flag) => /cert-allowed/.test(flag));
   const demanded = codedProblem(
@@ -54,7 +54,7 @@ export async function sourceProblems(
     "Add them",
   );
   return [
-    ...pauseProblems(request, present),
+    ...pauseProblems(request, current),
     ...(request.hasCaKey ? [...expiredSigner(request, now), ...nameProblems(lost)] : []),
     ...(flagged ? [{ ...demanded, edits: requiredNames }] : []),
   ];
@@ -71,7 +71,7 @@ const WITH_KEY: ArgumentEdit[] = [
   [["caKey"], new Code('pulumi.secret(readFileSync("ca-key.pem", "utf8"))')],
 ];
 
-function noSource({ expired }: Present, fault: TakeoverProblem | undefined, names: ArgumentEdit[]): TakeoverProblem {
+function noSource({ expired }: Present, fault: AdoptionProblem | undefined, names: ArgumentEdit[]): AdoptionProblem {
   const own: ArgumentEdit = [["tls", "ca"], {}];
   const [why, fix, edits]: [string, string, ArgumentEdit[]] =
     expired === "ca"
@@ -102,7 +102,7 @@ function noSource({ expired }: Present, fault: TakeoverProblem | undefined, name
   return { ...problem, edits: [[["tls"], {}, "unless set"], ...edits, ...removed, ...names] };
 }
 
-function pauseProblems({ spec }: HostsRequest, { expired }: Present): TakeoverProblem[] {
+function pauseProblems({ spec }: HostsRequest, { expired }: Present): AdoptionProblem[] {
   if (!expired || !spec.tls?.pauseCAChange) return [];
   const rule = "cannot keep certificates that have expired";
   const fix = `Remove it. To keep the clients' files, sign with their CA instead (${EXPIRED})`;
@@ -111,7 +111,7 @@ function pauseProblems({ spec }: HostsRequest, { expired }: Present): TakeoverPr
 }
 
 /** This can be detected before anything is signed. */
-function expiredSigner({ ca = "" }: HostsRequest, now: number): TakeoverProblem[] {
+function expiredSigner({ ca = "" }: HostsRequest, now: number): AdoptionProblem[] {
   const cas = certificatesOf(ca);
   if (cas.length === 0 || cas.some((each) => endOf(each) > now)) return [];
   const fix = `Renew it with the same key, or set etcd:tls.ca instead of caKey (${EXPIRED})`;
@@ -122,8 +122,8 @@ function expiredSigner({ ca = "" }: HostsRequest, now: number): TakeoverProblem[
 function lostNames({ spec, ownServer }: HostsRequest, { leaves }: Present, wrong: unknown[]): string[] {
   const asked = ownServer ? askedOffer(ownServer).names : Object.values(hostSans(spec.hosts!, spec.tls)).flat();
   const coming = asked.filter((name) => !wrong.includes(name));
-  const present = leaves.flatMap(namesOfLeaf).filter((name) => canonicalIp(name) ?? /^[*\w.-]+$/.test(name));
-  return [...new Set(present)].filter((name) => !coversName(coming, name));
+  const current = leaves.flatMap(namesOfLeaf).filter((name) => canonicalIp(name) ?? /^[*\w.-]+$/.test(name));
+  return [...new Set(current)].filter((name) => !coversName(coming, name));
 }
 
 function nameEdits(names: string[]): ArgumentEdit[] {
@@ -136,7 +136,7 @@ function nameEdits(names: string[]): ArgumentEdit[] {
     .map(([key, some]) => [["tls", "certificates", { alias: "server" }, key], some]);
 }
 
-function nameProblems(lost: string[]): TakeoverProblem[] {
+function nameProblems(lost: string[]): AdoptionProblem[] {
   if (lost.length === 0) return [];
   const rule = `lacks ${lost.join(", ")}, which the members' certificates have, and clients may connect to`;
   const fix = "Add these names. A later update can remove them";

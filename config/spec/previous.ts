@@ -7,7 +7,7 @@ import { withClusterDefaults } from "./defaults";
 
 type Raw = Record<string, unknown>;
 
-export interface FormerSpec {
+export interface PreviousSpec {
   spec: EtcdSpec;
   /** The keys whose former values this release cannot read. */
   unreadable: string[];
@@ -19,7 +19,7 @@ export interface FormerSpec {
  *
  * @throws ConfigError if it has unknown keys, or values of another type
  */
-export function parseFormerSpec(raw: Raw, next: Raw): FormerSpec {
+export function parsePreviousSpec(raw: Raw, next: Raw): PreviousSpec {
   const { clusterConfig, readConfig } = schemas();
   const issues = clusterConfig.safeParse(raw, { jitless: true }).error?.issues ?? [];
   const paths = issues
@@ -38,7 +38,7 @@ export function parseFormerSpec(raw: Raw, next: Raw): FormerSpec {
 }
 
 /** A list gives way as a whole: its entries may have moved. */
-function withValueOf(former: unknown, next: unknown, [key, ...rest]: PropertyKey[]): unknown {
-  if (typeof key !== "string" || typeof former !== "object" || former === null) return next;
-  return { ...former, [key]: withValueOf((former as Raw)[key], (next as Raw | undefined)?.[key], rest) };
+function withValueOf(previous: unknown, next: unknown, [key, ...rest]: PropertyKey[]): unknown {
+  if (typeof key !== "string" || typeof previous !== "object" || previous === null) return next;
+  return { ...previous, [key]: withValueOf((previous as Raw)[key], (next as Raw | undefined)?.[key], rest) };
 }

@@ -22,20 +22,22 @@ export interface History {
 }
 
 /** The workload with this pod's template, or undefined if that is unknown. `next` is the workload that replaced it. */
-export function formerTemplate(history: History, pod: LivePod, next: KubeObject): KubeObject | undefined {
+export function previousTemplate(history: History, pod: LivePod, next: KubeObject): KubeObject | undefined {
   return asItWas(history.workload, pod, next) ?? renderedAgain(history, pod);
 }
 
-/** Like `formerTemplate`, but with the trust bundle from `history.rendering`. */
-export function formerSettings(history: History, pod: LivePod, next: KubeObject): KubeObject | undefined {
+/** Like `previousTemplate`, but with the trust bundle from `history.rendering`. */
+export function previousSettings(history: History, pod: LivePod, next: KubeObject): KubeObject | undefined {
   const { trustRevision } = history.rendering;
-  const { [TRUST_REVISION]: former, [TEMPLATE_HASH]: hash } = pod.annotations;
-  if (!trustRevision || !former || !hash) return undefined;
+  const { [TRUST_REVISION]: previous, [TEMPLATE_HASH]: hash } = pod.annotations;
+  if (!trustRevision || !previous || !hash) return undefined;
   const rendered = renderedAgain(history, pod, { trustRevision });
   const live = asItWas(history.workload, pod, next);
   if (rendered || !live) return rendered;
   // No config renders the resulting template, so give it a hash that no config has.
-  const spec = JSON.stringify(live.spec).replaceAll(former, trustRevision).replaceAll(hash, `${hash}-${trustRevision}`);
+  const spec = JSON.stringify(live.spec)
+    .replaceAll(previous, trustRevision)
+    .replaceAll(hash, `${hash}-${trustRevision}`);
   return { ...live, spec: JSON.parse(spec) };
 }
 
@@ -57,12 +59,12 @@ function renderedAgain(
   change: Partial<Rendering> = {},
 ): KubeObject | undefined {
   const stage = stageOf(annotations);
-  const { spec: present, owner, offered } = rendering;
-  const { replicas, storage, hosts } = present;
+  const { spec: current, owner, offered } = rendering;
+  const { replicas, storage, hosts } = current;
   // A restart makes the current spec's user the owner of the data, so a previous spec with another user is unusable.
   const last = previous && previous.hosts?.user === hosts?.user ? [{ ...previous, replicas, storage }] : [];
   const { [TRUST_REVISION]: trustRevision, [TEMPLATE_HASH]: hash } = annotations;
-  const candidates = [...last, present].flatMap((spec) =>
+  const candidates = [...last, current].flatMap((spec) =>
     [spec.tls, rendering.tls].map(
       (tls): Rendering => ({ spec, owner, offered, ...(tls && { tls }), ...(trustRevision && { trustRevision }) }),
     ),

@@ -10,13 +10,20 @@ import {
 import { FOREIGN_TEMPLATE } from "../../manifests";
 import { denialProblems } from "../checks";
 import { Cluster, type HostsCluster, lastingProblem, observe, refuse } from "../cluster";
-import { ANY_FAILURE, type HostsPorts, type Member, type Takeover, type TakeoverProblem, tolerate } from "../ports";
+import {
+  type AdoptionProblem,
+  ANY_FAILURE,
+  type HostsAdoption,
+  type HostsPorts,
+  type Member,
+  tolerate,
+} from "../ports";
 import { type LiveVersions, readVersions, refuseUnhealthy } from "../restarts";
 import type { HostsRequest } from "./actions";
+import { sourceProblems } from "./adoption-tls";
 import { argumentsBlock, Code } from "./arguments-block";
 import { namesOf } from "./health";
 import { oneClusterProblems } from "./stranded";
-import { sourceProblems } from "./takeover-tls";
 
 /**
  * Refuses hosts that are occupied by something else, unless it is an etcd that the config adopts. Returns what the
@@ -26,29 +33,29 @@ export async function checkHosts(
   ports: HostsPorts,
   request: HostsRequest,
   isEarly = false,
-): Promise<Pick<Takeover, "notes" | "warnings">> {
+): Promise<Pick<HostsAdoption, "notes" | "warnings">> {
   const { spec } = request;
   const occupied = await ports.hosts.occupied();
-  const takeover = await ports.hosts.takeover(spec);
-  if (!takeover) {
+  const adoption = await ports.hosts.adoption(spec);
+  if (!adoption) {
     refuse(occupied);
     return { notes: [] };
   }
   // Report the need to upgrade first, because the upgrade may change which flags the other problems ask for.
-  const versions = Object.entries(takeover.versions ?? {}).map(([name, server]) => ({ name, server }));
+  const versions = Object.entries(adoption.versions ?? {}).map(([name, server]) => ({ name, server }));
   refuse(tooOldProblems(spec, versions));
   const asked = new Cluster(ports, spec);
   refuseWithBlock(ports, request, [
     ...occupied,
-    ...takeover.problems,
-    ...(await lacks(asked, request, takeover, isEarly)),
+    ...adoption.problems,
+    ...(await lacks(asked, request, adoption, isEarly)),
   ]);
   const expired = (await asked.pods()).filter(({ stranded }) => stranded === "expired");
   if (expired.length === 0) await assertHealthy(asked);
   else refuse(oneClusterProblems(spec, await ports.hosts.survey()));
   // A preview that does not know the new certificates has no plan that would show the restarts.
   const restarts = expired.length === 0 ? RESTARTS : `${namesOf(expired)}: ${RESTARTS_EXPIRED}`;
-  return { ...takeover, notes: [...takeover.notes, ...(isEarly ? [restarts] : [])] };
+  return { ...adoption, notes: [...adoption.notes, ...(isEarly ? [restarts] : [])] };
 }
 
 const RESTARTS = "the takeover restarts every member, one at a time";
@@ -62,21 +69,21 @@ const PASSWORD = new Code('new pulumi.Config().requireSecret("rootPassword")');
 async function lacks(
   asked: HostsCluster,
   request: HostsRequest,
-  takeover: Takeover,
+  adoption: HostsAdoption,
   isEarly: boolean,
-): Promise<TakeoverProblem[]> {
+): Promise<AdoptionProblem[]> {
   const seen = await observe(asked).catch(tolerate(...ANY_FAILURE));
   if (!seen) return [];
   const [source, denials] = await Promise.all([
     // Certificates that the program supplies cannot be checked before they exist.
-    isEarly && !request.ownServer ? [] : sourceProblems(asked, request, takeover, seen.pods),
+    isEarly && !request.ownServer ? [] : sourceProblems(asked, request, adoption, seen.pods),
     denialProblems(seen.cluster, seen.pods),
   ]);
-  const edits: TakeoverProblem["edits"] = asked.signsIn ? [] : [[["rootPassword"], PASSWORD]];
+  const edits: AdoptionProblem["edits"] = asked.signsIn ? [] : [[["rootPassword"], PASSWORD]];
   return [...source, ...denials.map((problem) => ({ ...problem, edits }))];
 }
 
-function refuseWithBlock({ report }: HostsPorts, { program }: HostsRequest, problems: TakeoverProblem[]): void {
+function refuseWithBlock({ report }: HostsPorts, { program }: HostsRequest, problems: AdoptionProblem[]): void {
   const edits = problems.flatMap((problem) => problem.edits ?? []);
   const heading = "to adopt the cluster, paste these arguments, instead of any of the same name:";
   if (program && edits.length > 0) report.warnWithCode?.(heading, argumentsBlock(program, edits));

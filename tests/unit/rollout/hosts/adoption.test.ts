@@ -24,7 +24,7 @@ async function takeOver(method, unanswered, change = (answer) => answer, own = [
     const asFound = (pod) =>
       own.includes(pod.name) ? { ...pod, ready: false } : { ...pod, revision: FOREIGN_TEMPLATE };
     const foreign = {
-      hosts: overriding(ports.hosts, { takeover: async () => ({ problems: [], notes: ["takes over"], ...found }) }),
+      hosts: overriding(ports.hosts, { adoption: async () => ({ problems: [], notes: ["takes over"], ...found }) }),
       members: overriding(ports.members, { pods: async (...args) => (await ports.members.pods(...args)).map(asFound) }),
       etcd: overriding(etcd, { [method]: ask }),
     };

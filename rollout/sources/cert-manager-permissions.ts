@@ -1,11 +1,11 @@
 import { type EtcdSpec, type IssuerSpec, ownIssuerOf } from "../../config";
-import type { Right } from "../ports";
+import type { RbacPermission } from "../ports";
 
 /** Verbs that Pulumi needs to create an object by server-side apply, to change it, and to wait until it is deleted. */
 export const OBJECT = ["get", "list", "watch", "create", "patch", "delete"];
 
 /** Permissions that only clusters with certificates from cert-manager need. */
-export function certManagerRights(spec: EtcdSpec): Right[] {
+export function certManagerPermissions(spec: EtcdSpec): RbacPermission[] {
   const here = (resource: string, verbs: string[]) =>
     verbs.map((verb) => ({ group: "cert-manager.io", resource, verb, namespace: spec.namespace }));
   const own = ownIssuerOf(spec);
@@ -13,14 +13,15 @@ export function certManagerRights(spec: EtcdSpec): Right[] {
     ...here("certificates", OBJECT),
     ...here("certificates/status", ["update"]),
     ...here("certificaterequests", ["list"]),
-    ...issuerRights(spec),
-    ...(own ? ownIssuerRights(own) : []),
+    ...issuerPermissions(spec),
+    ...(own ? ownIssuerPermissions(own) : []),
   ];
 }
 
 /** Permissions to create and delete an issuer with its CA. */
-export function ownIssuerRights({ namespace, kind }: IssuerSpec): Right[] {
-  const all = (resource: string): Right[] => OBJECT.map((verb) => ({ group: "cert-manager.io", resource, verb }));
+export function ownIssuerPermissions({ namespace, kind }: IssuerSpec): RbacPermission[] {
+  const all = (resource: string): RbacPermission[] =>
+    OBJECT.map((verb) => ({ group: "cert-manager.io", resource, verb }));
   const here = [
     ...all("certificates"),
     ...all("issuers"),
@@ -29,13 +30,13 @@ export function ownIssuerRights({ namespace, kind }: IssuerSpec): Right[] {
     { group: "", resource: "pods", verb: "list" },
   ];
   return [
-    ...here.map((right) => ({ ...right, namespace })),
+    ...here.map((permission) => ({ ...permission, namespace })),
     ...(kind === "ClusterIssuer" ? all("clusterissuers") : []),
   ];
 }
 
 /** Issuer kinds that the spec does not use need no permission: they are read only to improve an error message. */
-function issuerRights({ namespace, tls }: EtcdSpec): Right[] {
+function issuerPermissions({ namespace, tls }: EtcdSpec): RbacPermission[] {
   const kinds = new Set((tls?.certificates ?? []).map(({ issuerRef: ref }) => ref && `${ref.apiGroup} ${ref.kind}`));
   return [
     ...(kinds.has("cert-manager.io Issuer")

@@ -1,11 +1,11 @@
-import type { Right } from "../../../../rollout";
+import type { RbacPermission } from "../../../../rollout";
 import { KubeAdapter, Memory } from "../../../../rollout/adapters";
 import { FakeApiServer, failure, type SeenRequest } from "./fake-api-server";
 
 const RULES = "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews";
 const ACCESS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
 
-const right = (verb: string, resource: string, group = "", namespace: string | undefined = "db"): Right => ({
+const right = (verb: string, resource: string, group = "", namespace: string | undefined = "db"): RbacPermission => ({
   verb,
   resource,
   group,
@@ -37,7 +37,7 @@ test("one request covers all rights that the namespace's rules list", async () =
     { verbs: ["create"], apiGroups: ["*"], resources: ["pods/eviction"] },
   ]);
   const rights = [right("get", "pods"), right("list", "secrets"), right("create", "pods/eviction")];
-  expect(await kube.missingRights(rights)).toEqual([]);
+  expect(await kube.missingPermissions(rights)).toEqual([]);
   expect(api.asked("POST", RULES)).toHaveLength(1);
   expect(api.asked("POST", ACCESS)).toEqual([]);
 });
@@ -45,11 +45,11 @@ test("one request covers all rights that the namespace's rules list", async () =
 test("a right that was granted is not asked for again, also by another view; a missing one is", async () => {
   allow([{ verbs: ["get"], apiGroups: [""], resources: ["pods"] }]);
   const [granted, missing] = [right("get", "pods"), right("get", "secrets")];
-  expect(await kube.missingRights([granted, missing])).toEqual([missing]);
-  expect(await kube.remembering(new Memory()).missingRights([granted])).toEqual([]);
+  expect(await kube.missingPermissions([granted, missing])).toEqual([missing]);
+  expect(await kube.remembering(new Memory()).missingPermissions([granted])).toEqual([]);
   expect(api.asked("POST", RULES)).toHaveLength(1);
   allow([{ verbs: ["get"], apiGroups: [""], resources: ["secrets"] }]);
-  expect(await kube.missingRights([missing])).toEqual([]);
+  expect(await kube.missingPermissions([missing])).toEqual([]);
 });
 
 test.each([
@@ -59,24 +59,24 @@ test.each([
   ["single names", { verbs: ["*"], apiGroups: [""], resources: ["pods"], resourceNames: ["etcd-0"] }],
 ])("a rule for %s does not cover a right", async (_, rule) => {
   allow([rule]);
-  expect(await kube.missingRights([right("delete", "pods")])).toEqual([right("delete", "pods")]);
+  expect(await kube.missingPermissions([right("delete", "pods")])).toEqual([right("delete", "pods")]);
 });
 
 test("a right that no rule lists may be allowed by another authorizer", async () => {
   allow([], ({ resource, subresource }) => resource === "pods" && subresource === "eviction");
   const rights = [right("create", "pods/eviction"), right("get", "pods")];
-  expect(await kube.missingRights(rights)).toEqual([right("get", "pods")]);
+  expect(await kube.missingPermissions(rights)).toEqual([right("get", "pods")]);
 });
 
 test("a namespace's rules do not cover a right in the whole cluster", async () => {
   allow([{ verbs: ["*"], apiGroups: ["*"], resources: ["*"] }]);
-  const wanted: Right = { verb: "get", group: "cert-manager.io", resource: "clusterissuers" };
-  expect(await kube.missingRights([wanted, right("get", "pods")])).toEqual([wanted]);
+  const wanted: RbacPermission = { verb: "get", group: "cert-manager.io", resource: "clusterissuers" };
+  expect(await kube.missingPermissions([wanted, right("get", "pods")])).toEqual([wanted]);
   const attributes = { group: "cert-manager.io", resource: "clusterissuers", verb: "get" };
   expect(api.asked("POST", ACCESS)[0]?.body).toMatchObject({ spec: { resourceAttributes: attributes } });
 });
 
 test("a refused review is an error", async () => {
   api.on("POST", RULES, failure(401, "Unauthorized"));
-  await expect(kube.missingRights([right("get", "pods")])).rejects.toThrow(/log in again/);
+  await expect(kube.missingPermissions([right("get", "pods")])).rejects.toThrow(/log in again/);
 });

@@ -1,8 +1,8 @@
 import { type CodedProblem, dataSource, type EtcdSpec, type SnapshotPlace, type TlsSpec } from "../../config";
-import { restartRights } from "../applications";
+import { restartPermissions } from "../applications";
 import { type KubeCluster, refuse } from "../cluster";
 import { classProblems } from "../data";
-import type { KubePorts, Right } from "../ports";
+import type { KubePorts, RbacPermission } from "../ports";
 import { OBJECT, sourceOf } from "../sources";
 
 /** The manifest that grants all permissions, as a Role and a ClusterRole. */
@@ -14,7 +14,7 @@ const WORKLOAD = {
 } as const;
 
 /** All Kubernetes permissions that the engine and Pulumi's own resources need for a spec. */
-export function neededRights(spec: EtcdSpec): Right[] {
+export function neededPermissions(spec: EtcdSpec): RbacPermission[] {
   const { namespace, workload, auth, networkPolicy, monitoring, backup, rollout } = spec;
   const restores = dataSource(spec) !== undefined;
   const { group, resource } = WORKLOAD[workload.kind];
@@ -43,8 +43,8 @@ export function neededRights(spec: EtcdSpec): Right[] {
     ...here("coordination.k8s.io", "leases", ["get", "create", "update", "delete"]),
     ...here("", "configmaps", ["get", "create", "patch", "delete"]),
     ...(auth || [backup, backup?.restore?.from].some(readsSecret) ? here("", "secrets", ["get"]) : []),
-    ...sourceOf(spec).rights(spec),
-    ...restartRights(spec),
+    ...sourceOf(spec).permissions(spec),
+    ...restartPermissions(spec),
   ];
 }
 
@@ -52,13 +52,16 @@ export function neededRights(spec: EtcdSpec): Right[] {
  * Reports all missing permissions in one problem, so that an update does not fail half-way. `former`: the cluster's
  * previous TLS settings, whose objects are deleted at the end.
  */
-export async function checkRights({ ports, spec }: KubeCluster, former?: TlsSpec): Promise<CodedProblem[]> {
+export async function checkPermissions({ ports, spec }: KubeCluster, previous?: TlsSpec): Promise<CodedProblem[]> {
   const needed = [
-    ...neededRights(spec),
-    ...(former ? neededRights({ ...spec, tls: { ...former, applications: [] } }) : []),
+    ...neededPermissions(spec),
+    ...(previous ? neededPermissions({ ...spec, tls: { ...previous, applications: [] } }) : []),
   ];
-  const distinct = new Map(needed.map((right) => [JSON.stringify(right), right]));
-  const problem = missingRightsProblem(spec.namespace, await ports.kube.missingRights([...distinct.values()]));
+  const distinct = new Map(needed.map((permission) => [JSON.stringify(permission), permission]));
+  const problem = missingPermissionsProblem(
+    spec.namespace,
+    await ports.kube.missingPermissions([...distinct.values()]),
+  );
   return problem ? [problem] : [];
 }
 
@@ -67,19 +70,24 @@ export async function checkRights({ ports, spec }: KubeCluster, former?: TlsSpec
  * permissions is meant to run updates, so its preview lists the permissions that it lacks.
  */
 export async function mayOnlyRead({ kube }: Pick<KubePorts, "kube">, namespace: string): Promise<boolean> {
-  const right = (verb: string, resource: string, group = ""): Right => ({ group, resource, verb, namespace });
+  const permission = (verb: string, resource: string, group = ""): RbacPermission => ({
+    group,
+    resource,
+    verb,
+    namespace,
+  });
   // One request is enough to decide for most accounts.
-  if ((await kube.missingRights([right("patch", "services")])).length === 0) return false;
+  if ((await kube.missingPermissions([permission("patch", "services")])).length === 0) return false;
   const writes = [
-    ...Object.values(WORKLOAD).map(({ group, resource }) => right("patch", resource, group)),
-    right("patch", "certificates", "cert-manager.io"),
-    right("create", "leases", "coordination.k8s.io"),
+    ...Object.values(WORKLOAD).map(({ group, resource }) => permission("patch", resource, group)),
+    permission("patch", "certificates", "cert-manager.io"),
+    permission("create", "leases", "coordination.k8s.io"),
   ];
-  const missing = await kube.missingRights([...writes, right("list", "pods")]);
+  const missing = await kube.missingPermissions([...writes, permission("list", "pods")]);
   return missing.length === writes.length && missing.every(({ verb }) => verb !== "list");
 }
 
-export function missingRightsProblem(namespace: string, missing: Right[]): CodedProblem | undefined {
+export function missingPermissionsProblem(namespace: string, missing: RbacPermission[]): CodedProblem | undefined {
   if (missing.length === 0) return undefined;
   return {
     code: "ETCD_KUBE_FORBIDDEN",
@@ -90,20 +98,21 @@ export function missingRightsProblem(namespace: string, missing: Right[]): Coded
   };
 }
 
-/** Like `checkRights`, but throws `Refusal`. */
+/** Like `checkPermissions`, but throws `Refusal`. */
 export async function assertPermissions(cluster: KubeCluster): Promise<void> {
-  refuse(await checkRights(cluster));
+  refuse(await checkPermissions(cluster));
 }
 
 /** Lists permissions, grouped by resource: `create pods/eviction; get, delete secrets`. */
-function describe(rights: Right[]): string {
-  const nameOf = ({ group, resource, namespace }: Right) => {
+function describe(permissions: RbacPermission[]): string {
+  const nameOf = ({ group, resource, namespace }: RbacPermission) => {
     const [plural, subresource] = resource.split("/");
     const name = [group ? `${plural}.${group}` : plural, subresource].filter(Boolean).join("/");
     return namespace === undefined ? `${name} in the whole cluster` : name;
   };
   const verbs = new Map<string, string[]>();
-  for (const right of rights) verbs.set(nameOf(right), [...(verbs.get(nameOf(right)) ?? []), right.verb]);
+  for (const permission of permissions)
+    verbs.set(nameOf(permission), [...(verbs.get(nameOf(permission)) ?? []), permission.verb]);
   return [...verbs].map(([name, list]) => `${list.join(", ")} ${name}`).join("; ");
 }
 
@@ -112,19 +121,19 @@ export async function assertSecretPermissions(cluster: KubeCluster): Promise<voi
   refuse(await verbProblems(cluster, "secrets", ["create", "patch"]));
 }
 
-export function volumeRightsProblems(cluster: KubeCluster, verbs: string[]): Promise<CodedProblem[]> {
+export function volumePermissionsProblems(cluster: KubeCluster, verbs: string[]): Promise<CodedProblem[]> {
   return verbProblems(cluster, "persistentvolumeclaims", verbs);
 }
 
 /** Problems that prevent the update from creating volumes of another StorageClass itself. */
 export async function otherClassProblems(cluster: KubeCluster): Promise<CodedProblem[]> {
-  const rights = await volumeRightsProblems(cluster, ["create", "delete"]);
-  return rights.length > 0 ? rights : classProblems(cluster);
+  const permissions = await volumePermissionsProblems(cluster, ["create", "delete"]);
+  return permissions.length > 0 ? permissions : classProblems(cluster);
 }
 
 async function verbProblems({ ports, spec }: KubeCluster, resource: string, verbs: string[]): Promise<CodedProblem[]> {
-  const rights: Right[] = verbs.map((verb) => ({ group: "", resource, verb, namespace: spec.namespace }));
-  const problem = missingRightsProblem(spec.namespace, await ports.kube.missingRights(rights));
+  const permissions: RbacPermission[] = verbs.map((verb) => ({ group: "", resource, verb, namespace: spec.namespace }));
+  const problem = missingPermissionsProblem(spec.namespace, await ports.kube.missingPermissions(permissions));
   return problem ? [problem] : [];
 }
 

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
 import { type EtcdSpec, parseSpec } from "../../../../config";
 import { checkPrerequisites, previewTrust, Refusal } from "../../../../rollout";
-import { MANIFEST, neededRights } from "../../../../rollout/checks/rights";
+import { MANIFEST, neededPermissions } from "../../../../rollout/checks/permissions";
 import { Cluster } from "../../../../rollout/cluster/cluster";
-import type { Right } from "../../../../rollout/ports";
-import { repairRights } from "../../../../rollout/repair/evidence";
+import type { RbacPermission } from "../../../../rollout/ports";
+import { repairPermissions } from "../../../../rollout/repair/evidence";
 import { givenSpec, OWNER, ownCaSpec, plainSpec, Scenario, tlsSpec, type World } from "../../../simulation/world";
 
 interface Manifest {
@@ -51,7 +51,7 @@ function nameOf(group: string, resource: string): string {
   return group ? `${resource}.${group}` : resource;
 }
 
-function asWritten({ group, resource, verb, namespace }: Right): string {
+function asWritten({ group, resource, verb, namespace }: RbacPermission): string {
   return `${namespace === undefined ? "ClusterRole" : "Role"} ${verb} ${nameOf(group, resource)}`;
 }
 
@@ -68,17 +68,19 @@ const specs = [
 ].map((config) => parseSpec({ createNamespace: false, ...config }).spec);
 
 test("the manifest has exactly the rights that the preview checks", () => {
-  const asked = new Set(specs.flatMap((spec) => [...neededRights(spec), ...repairRights(spec)]).map(asWritten));
+  const asked = new Set(
+    specs.flatMap((spec) => [...neededPermissions(spec), ...repairPermissions(spec)]).map(asWritten),
+  );
   expect([...written].sort()).toEqual([...asked, ...OPTIONAL].sort());
 });
 
 test("creating the namespace needs rights in the whole cluster", () => {
   const spec = parseSpec({}).spec;
-  expect(neededRights(spec)).toContainEqual({ group: "", resource: "namespaces", verb: "create" });
+  expect(neededPermissions(spec)).toContainEqual({ group: "", resource: "namespaces", verb: "create" });
 });
 
 test("without TLS, no rights on Secrets or cert-manager's objects are needed", () => {
-  const asked = neededRights(parseSpec({}).spec);
+  const asked = neededPermissions(parseSpec({}).spec);
   expect(asked.filter(({ group, resource }) => group === "cert-manager.io" || resource === "secrets")).toEqual([]);
 });
 
@@ -130,7 +132,7 @@ describe("other sources of certificates than cert-manager", () => {
   ];
 
   test.each(sources)("%s: the rights to write Secrets are needed, and none on cert-manager's objects", (_, spec) => {
-    const asked = neededRights(spec);
+    const asked = neededPermissions(spec);
     const verbs = asked.filter(({ resource }) => resource === "secrets").map(({ verb }) => verb);
     expect(verbs).toEqual(["get", "list", "delete", "create", "patch"]);
     expect(asked.filter(({ group }) => group === "cert-manager.io")).toEqual([]);

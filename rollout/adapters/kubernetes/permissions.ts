@@ -1,4 +1,4 @@
-import type { Right } from "../../ports";
+import type { RbacPermission } from "../../ports";
 import type { ApiClient } from "./api-client";
 
 interface ResourceRule {
@@ -17,12 +17,12 @@ interface ResourceRule {
  *
  * @throws KubeError
  */
-export async function missingRights(api: ApiClient, rights: Right[]): Promise<Right[]> {
-  const namespaces = [...new Set(rights.flatMap(({ namespace }) => namespace ?? []))];
+export async function missingPermissions(api: ApiClient, permissions: RbacPermission[]): Promise<RbacPermission[]> {
+  const namespaces = [...new Set(permissions.flatMap(({ namespace }) => namespace ?? []))];
   const known = new Map<string, ResourceRule[]>();
   await Promise.all(namespaces.map(async (namespace) => known.set(namespace, await rulesIn(api, namespace))));
-  const unsure = rights.filter((right) => !covers(known.get(right.namespace ?? "") ?? [], right));
-  const allowed = await Promise.all(unsure.map((right) => isAllowed(api, right)));
+  const unsure = permissions.filter((permission) => !covers(known.get(permission.namespace ?? "") ?? [], permission));
+  const allowed = await Promise.all(unsure.map((permission) => isAllowed(api, permission)));
   return unsure.filter((_, i) => !allowed[i]);
 }
 
@@ -38,7 +38,7 @@ async function rulesIn(api: ApiClient, namespace: string): Promise<ResourceRule[
   return answer.status?.resourceRules ?? [];
 }
 
-async function isAllowed(api: ApiClient, { group, resource, verb, namespace }: Right): Promise<boolean> {
+async function isAllowed(api: ApiClient, { group, resource, verb, namespace }: RbacPermission): Promise<boolean> {
   const kind = "SelfSubjectAccessReview";
   const [name, subresource] = resource.split("/");
   const resourceAttributes = { group, resource: name, subresource, verb, namespace };
@@ -53,7 +53,7 @@ async function isAllowed(api: ApiClient, { group, resource, verb, namespace }: R
 }
 
 /** A rule with `resourceNames` does not cover all objects of the resource. */
-function covers(rules: ResourceRule[], { group, resource, verb }: Right): boolean {
+function covers(rules: ResourceRule[], { group, resource, verb }: RbacPermission): boolean {
   const has = (list: string[] | undefined, wanted: string) => list?.includes("*") || list?.includes(wanted);
   return rules.some(
     (rule) =>

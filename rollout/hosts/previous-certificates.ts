@@ -1,13 +1,13 @@
 import type { X509Certificate } from "node:crypto";
 import { WARN_MS } from "../checks";
 import { type HostsCluster, readBundle } from "../cluster";
-import type { FormerCertificate } from "../ports";
+import type { PreviousCertificate } from "../ports";
 import { certificatesOf, chainsTo, endOf } from "../x509";
 
 const MAX_PATHS = 12;
 
 interface Coming {
-  isTakeover: boolean;
+  isAdoption: boolean;
   /** The CAs that members trust after the update, PEM. Undefined if the preview does not know them. */
   ca: string | undefined;
 }
@@ -16,26 +16,29 @@ interface Coming {
  * Warns about certificate files from before an adoption, which other programs may still read. The warning appears at the
  * adoption, before members stop trusting the files, and before they expire.
  */
-export async function formerCertificateWarnings(cluster: HostsCluster, { isTakeover, ca }: Coming): Promise<string[]> {
+export async function previousCertificateWarnings(
+  cluster: HostsCluster,
+  { isAdoption, ca }: Coming,
+): Promise<string[]> {
   const { ports } = cluster;
-  const files = ((await ports.hosts.formerCertificates?.()) ?? []).flatMap(withLeaf);
+  const files = ((await ports.hosts.previousCertificates?.()) ?? []).flatMap(withLeaf);
   if (files.length === 0) return [];
   const [now, bundle = ""] = [ports.clock.now(), await readBundle(cluster)];
   const working = files.filter(({ certificate, leaf }) => chainsTo(certificate, bundle) && endOf(leaf) > now);
   const dropped = working.filter(({ certificate }) => ca !== undefined && !chainsTo(certificate, ca));
   const ending = working.filter(({ leaf }) => endOf(leaf) - now < WARN_MS);
   const fix = "Give the programs that read them certificates of etcd:tls.clients";
-  if (isTakeover) return [`nothing renews these files on the hosts from now on: ${listOf(files)}. ${fix}`];
+  if (isAdoption) return [`nothing renews these files on the hosts from now on: ${listOf(files)}. ${fix}`];
   if (dropped.length > 0) return [`members stop accepting these files on the hosts: ${listOf(dropped)}. ${fix}`];
   return ending.length > 0
     ? [`nothing renews these files on the hosts: ${listOf(ending)}. ${fix}, and delete the files`]
     : [];
 }
 
-type Parsed = FormerCertificate & { leaf: X509Certificate };
+type Parsed = PreviousCertificate & { leaf: X509Certificate };
 
 /** CAs and damaged files are left out. */
-function withLeaf(file: FormerCertificate): Parsed[] {
+function withLeaf(file: PreviousCertificate): Parsed[] {
   try {
     const [leaf] = certificatesOf(file.certificate);
     return leaf && !leaf.ca ? [{ ...file, leaf }] : [];

@@ -3,7 +3,7 @@ import { type KubeObject, PLAIN, stageOf } from "../../manifests";
 import { awaitTemplate, type Cluster, refuseForeignTemplate } from "../cluster";
 import { tryStop } from "../members";
 import type { LivePod } from "../ports";
-import { formerTemplate, type History } from "./former-template";
+import { type History, previousTemplate } from "./previous-template";
 import { sameStage } from "./stages";
 
 /** A failed repair of a cluster without a quorum: members do not start on the repair's template. */
@@ -48,6 +48,6 @@ function templateBefore({ spec }: Cluster, { history, manifest, former }: Failed
   const stage = stageOf(workload?.templateAnnotations) ?? PLAIN;
   return former
     .filter(({ annotations }) => sameStage(stageOf(annotations) ?? PLAIN, stage))
-    .map((pod) => formerTemplate(history, pod, manifest))
+    .map((pod) => previousTemplate(history, pod, manifest))
     .find(Boolean);
 }

@@ -86,10 +86,10 @@ function isNamedAfterIssuer({ certificate }: SecretMaterial): boolean {
 
 function namedAfterIssuer({ path, material, commonName }: ComingLeaf): CodedProblem {
   const subject = inOneLine(certificatesOf(material.certificate)[0]!.subject);
-  const rule = `the server certificate has the same subject as its CA, ${subject}, so OpenSSL takes it for self-signed, and neither the update nor clients that use OpenSSL could connect`;
+  const rule = `the server certificate has the same subject as its CA, ${subject}, so OpenSSL treats it as self-signed, and neither the update nor clients that use OpenSSL could connect`;
   const code = "ETCD_CERTIFICATE_UNUSABLE";
   if (commonName === undefined)
-    return { code, path, rule, fix: "Reissue it with another common name than that of the CA" };
+    return { code, path, rule, fix: "Reissue it with a common name that differs from the CA's" };
   const other = commonName ? `server-${commonName}`.slice(0, 64) : "server";
   const fix = `Give it another common name: \`etcd:tls.certificates: [{alias: server, commonName: ${other}}]\`, or set commonName in the entry for server if there is one`;
   return { code, path: "etcd:tls.certificates[server].commonName", value: commonName, rule, fix };
@@ -99,7 +99,7 @@ function tooManyCas(path: string, bundle: string, bytes: number): CodedProblem {
   return {
     code: "ETCD_CERTIFICATE_UNUSABLE",
     path,
-    rule: `members would trust ${certificatesOf(bundle).length} CAs, whose subjects take ${bytes} bytes, but a TLS handshake has room for ${MAX_CA_NAMES_BYTES}`,
+    rule: `members would trust ${certificatesOf(bundle).length} CAs, whose subjects take ${bytes} bytes, but a TLS handshake allows only ${MAX_CA_NAMES_BYTES}`,
     fix: "List only the CAs that sign certificates of members and clients",
   };
 }
@@ -117,6 +117,6 @@ export function rootWarnings({ casPath, settled, leaves, live }: TrustChange, se
   const subject = rootless(settled);
   if (!subject || (live && rootless(live.bundle))) return [];
   return [
-    `the trust bundle has the intermediate CA ${inOneLine(subject)} without its root. etcd and clients in Go accept that, but many that use OpenSSL, such as Node.js, do not. For these, add the root to ${casPath}; members then accept every certificate below that root`,
+    `the trust bundle has the intermediate CA ${inOneLine(subject)} without its root. etcd and Go clients accept that, but many that use OpenSSL, such as Node.js, do not. For these, add the root to ${casPath}; members then accept every certificate below that root`,
   ];
 }

@@ -23,7 +23,7 @@ export async function claimSecret(ports: KubePorts, { namespace, secretName, cer
   if (!secret || madeFor(secret) === certificateName) return;
   throw new CodedError(
     "ETCD_NAME_IN_USE",
-    `Secret ${namespace}/${secretName} exists already and was not made for the certificate ${certificateName}; the update would overwrite it. Name another Secret in tls.certificates[].secretName or tls.clients[].secretName, or delete this one`,
+    `Secret ${namespace}/${secretName} already exists and was not created for the certificate ${certificateName}; the update would overwrite it. Name another Secret in tls.certificates[].secretName or tls.clients[].secretName, or delete this one`,
   );
 }
 

@@ -50,7 +50,7 @@ export async function refreshApplications(cluster: Cluster): Promise<void> {
     );
   } catch (error) {
     ports.report.progress?.(
-      `applications may get their new files only within two minutes: ${expected(error, ...ANY_FAILURE).message}`,
+      `applications may wait up to two minutes for their new files: ${expected(error, ...ANY_FAILURE).message}`,
     );
   }
 }

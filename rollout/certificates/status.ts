@@ -118,7 +118,7 @@ export function notIssued({ status, metadata }: CertificateObject): string | und
     return `${refusalOf(issuing)}${nextRetry(status?.lastFailureTime, status?.failedIssuanceAttempts)}`;
   }
   const ready = conditions.find((condition) => condition.type === "Ready");
-  if (!ready) return "cert-manager has not looked at it yet (is it running?)";
+  if (!ready) return "cert-manager has not processed it yet (is it running?)";
   if ((ready.observedGeneration ?? 0) < generation) return "cert-manager has not seen its newest version yet";
   return ready.status === "True" ? undefined : (ready.message ?? ready.reason ?? "not Ready");
 }

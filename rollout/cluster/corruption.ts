@@ -61,6 +61,6 @@ export function corruptionText({ members, blamed, damaged }: Corruption): string
     return `${raised}. The damaged member has left: run \`etcdctl alarm disarm\``;
   if (members.length === 1) return `${raised}. No other member has the data: restore a snapshot`;
   if (damaged !== undefined)
-    return `${raised}. The others have good data, and need no restore or recovery: name ${damaged} in etcd:rollout.replace, with a value that is new. That disarms the alarm, then replaces the member`;
+    return `${raised}. The others have good data, and need no restore or recovery: name ${damaged} in etcd:rollout.replace, with a new value. That disarms the alarm, then replaces the member`;
   return `${raised}. etcd may blame the wrong one: while all members run, find the one that differs from the majority (etcdctl endpoint hashkv --cluster). Run \`etcdctl alarm disarm\`, then replace that member with a new value of etcd:rollout.replace. If the alarm returns too soon, remove the member first (etcdctl member remove)`;
 }

@@ -27,7 +27,7 @@ export async function readCredentials(
   if (!material) {
     throw new Failure(
       "no-answer",
-      `Secret ${namespace}/${secretName} (the client certificate) is missing; without it, no member can be asked. Restore the Secret or its Certificate`,
+      `Secret ${namespace}/${secretName} (the client certificate) is missing; without it, the update cannot connect to etcd. Restore the Secret or its Certificate`,
       { code: "ETCD_CHANGED_EXTERNALLY" },
     );
   }

@@ -40,7 +40,7 @@ function stuck({ name, namespace }: EtcdSpec, { kind }: LiveWorkload): CodedProb
     code: "ETCD_DELETION_BLOCKED",
     path: "etcd:name",
     value: name,
-    rule: `${kind} ${namespace}/${name} was deleted by somebody and is not gone yet; a change that is applied to it now would be deleted with it`,
+    rule: `${kind} ${namespace}/${name} is being deleted by somebody else; a change that is applied to it now would be deleted with it`,
     fix: `Wait until it is gone, or find out what blocks its deletion (\`kubectl -n ${namespace} get pods\`; metadata.finalizers), then run the update again; its volumes stay`,
   };
 }

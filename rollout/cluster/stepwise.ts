@@ -51,7 +51,7 @@ async function perform<Seen, Step>(
     const next = change.next(seen);
     // The leader has changed, or somebody else has changed the membership.
     if (!next || !isDeepStrictEqual(change.planStep(next), planned)) return { done: false };
-    return (await change.act(seen, step)) ?? "etcd has accepted the change, and does not show it yet";
+    return (await change.act(seen, step)) ?? "etcd has accepted the change, but does not show it yet";
   };
   const isDone = await cluster.wait(
     "ETCD_MEMBERSHIP_BLOCKED",

@@ -7,7 +7,7 @@ export function awaitTemplate(cluster: Cluster): Promise<LiveWorkload> {
   const look = async (): Promise<{ done: LiveWorkload } | string> => {
     const now = await cluster.workload();
     if (!now) throw new FatalError("ETCD_CHANGED_EXTERNALLY", `${cluster.platform.words.workload} is gone`);
-    return now.observedGeneration >= now.generation ? { done: now } : "it has not yet";
+    return now.observedGeneration >= now.generation ? { done: now } : "it has not seen them yet";
   };
   return cluster.wait("ETCD_KUBE_ERROR", "the workload's controller to see the new settings", look, { soon: true });
 }

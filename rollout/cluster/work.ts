@@ -7,9 +7,9 @@ import type { Work } from "./wait";
 const LONGEST_REPORTED_MS = 2 * 3_600_000;
 
 const DOING: Record<Activity, string> = {
-  receiving: "receives the data of the leader",
-  loading: "loads the data that it has received",
-  defragmenting: "defragments its database",
+  receiving: "is receiving the leader's data",
+  loading: "is loading the data that it received",
+  defragmenting: "is defragmenting its database",
 };
 
 /** The time allowed for work that reports no progress: one second per MiB, which even the slowest disks manage. */
@@ -44,5 +44,5 @@ async function workOf(cluster: Cluster, pod: LivePod): Promise<Work | undefined>
     return { doing: `${pod.name} ${DOING[publicStatus.activity]}`, longestMs: LONGEST_REPORTED_MS };
   // etcd opens its ports only after it has read its whole database.
   if (publicStatus || !pod.starting) return undefined;
-  return { doing: `${pod.name} reads its database`, longestMs: timeFor(await dataSize(cluster)) };
+  return { doing: `${pod.name} is reading its database`, longestMs: timeFor(await dataSize(cluster)) };
 }

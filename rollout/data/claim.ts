@@ -94,7 +94,7 @@ export function deletedClaim({ replicas }: EtcdSpec, member: string): RuleAndFix
     rule: `the PersistentVolumeClaim of ${member} is being deleted, so a restart would delete its data`,
     fix:
       replicas > 1
-        ? `Name ${member} in etcd:rollout.replace, which gives it a new volume with the data of the others`
+        ? `Name ${member} in etcd:rollout.replace, which gives it a new volume with a copy of the other members' data`
         : "Take a snapshot now, and restore it (docs/backups.md)",
   };
 }

@@ -4,29 +4,29 @@ import { type ExitCause, type LivePod, tolerate } from "../ports";
 
 /** How to replace a member whose data is gone. */
 export function replaceAdvice(cluster: Cluster): string {
-  return `its data is gone, and it can join only as a new member: name it in etcd:rollout.replace, with a value that is new, and run the update again. If most members have lost theirs, name one that has data in etcd:rollout.recover instead (${cluster.platform.words.recovery})`;
+  return `its data is gone, and it can join only as a new member: name it in etcd:rollout.replace, with a new value, and run the update again. If most members have lost theirs, name one that has data in etcd:rollout.recover instead (${cluster.platform.words.recovery})`;
 }
 
 /** What to do if etcd cannot use the data of another release. */
 const OTHER_RELEASE: Partial<Record<ExitCause, string>> = {
   "log-of-3.5":
-    "its log has entries of etcd 3.5, which 3.7 cannot read: set etcd:version back to 3.6 and update, then set it to 3.7 again; that update first makes every member write a snapshot",
+    "its log has entries from etcd 3.5, which 3.7 cannot read: set etcd:version back to 3.6 and update, then set it to 3.7 again; that update first makes every member write a snapshot",
   "v2-data":
-    "it has data of the v2 API, and etcd 3.6 does not start with such data: set etcd:version back to 3.5, and see `etcdutl check v2store` and etcd's guide for the migration from v2",
+    "it has v2 API data, and etcd 3.6 does not start with such data: set etcd:version back to 3.5, and see `etcdutl check v2store` and etcd's v2 migration guide",
   "older-than-cluster":
     "the cluster runs with a newer release: set etcd:version back to that release, and update; a downgrade needs its own update",
   "incompatible-version":
-    "etcd lets no new member join while a downgrade is enabled: run `etcdctl downgrade cancel`, then update. If none is enabled, the cluster runs with a newer release: set etcd:version back to that release, and update",
+    "etcd does not let new members join while a downgrade is enabled: run `etcdctl downgrade cancel`, then update. If none is enabled, the cluster runs with a newer release: set etcd:version back to that release, and update",
 };
 
 const DATA_DIFFERS =
-  "it may be the peer that is damaged, so replace no member before you know which (docs/production.md#members-whose-data-differs)";
+  "it may be the peer that is damaged, so do not replace a member until you know which (docs/production.md#members-whose-data-differs)";
 
 function fullVolumeAdvice({ spec: { hosts, settings } }: Cluster): string {
   const more = hosts ? `free more space for ${hosts.dataDir}` : "raise etcd:storage.size";
   return settings?.defragmentAtStart === undefined
     ? more
-    : `etcd:settings.defragmentAtStart needs room for a second copy of the database: ${more}, or remove the key. The partial copy may stay on the disk (docs/production.md#disk-space)`;
+    : `etcd:settings.defragmentAtStart needs free space for a second copy of the database: ${more}, or remove the key. The partial copy may stay on the disk (docs/production.md#disk-space)`;
 }
 
 /** Whether a member is down now because the data that it had is gone. */

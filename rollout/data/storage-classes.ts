@@ -39,10 +39,10 @@ export async function missingClass(
 }
 
 function choices(all: KubeObject[] | undefined): string {
-  if (!all) return "Write one that `kubectl get storageclass` shows";
+  if (!all) return "Choose one that `kubectl get storageclass` shows";
   if (all.length === 0) return "Create a StorageClass, because Kubernetes has none";
   const names = all.map((each) => `${each.metadata.name}${isDefault(each) ? " (the default)" : ""}`);
-  return `Write one of those that exist: ${names.join(", ")}`;
+  return `Choose an existing one: ${names.join(", ")}`;
 }
 
 function isDefault({ metadata: { annotations } }: KubeObject): boolean {

@@ -75,7 +75,7 @@ export async function defaultClassNotes({ cluster, workload }: KubeObservation, 
   const current = (await memberClaims(cluster)).map(classOf).find((className) => className !== next);
   if (next === undefined || current === undefined) return [];
   return [
-    `new volumes get the default StorageClass "${next}", while members have "${current}": to keep that, write it into etcd:storage.class`,
+    `new volumes get the default StorageClass "${next}", while members have "${current}": to keep that class, set it in etcd:storage.class`,
   ];
 }
 

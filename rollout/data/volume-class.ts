@@ -137,7 +137,7 @@ export async function makeVolume(
   // Otherwise the update would delete and recreate the PVC forever.
   throw new FatalError(
     "ETCD_VOLUME_UNAVAILABLE",
-    `PersistentVolumeClaim ${name} was created with ${own.size} of the StorageClass ${own.className ?? classOf(made)}, but something in Kubernetes has made it ${made.spec?.resources?.requests?.storage} of ${classOf(made)}`,
+    `PersistentVolumeClaim ${name} was created with ${own.size} of the StorageClass ${own.className ?? classOf(made)}, but something in Kubernetes has changed it to ${made.spec?.resources?.requests?.storage} of ${classOf(made)}`,
   );
 }
 

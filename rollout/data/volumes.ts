@@ -122,7 +122,7 @@ function claimOf({ metadata: { name, annotations } }: KubeObject, ordinal: numbe
   };
 }
 
-const STILL_THERE = "the volumes of an earlier cluster are still there";
+const STILL_THERE = "the volumes of a previous cluster are still there";
 
 function named({ namespace }: EtcdSpec, claims: VolumeRecord[]): string {
   return `PersistentVolumeClaim ${claims.map(({ name }) => `${namespace}/${name}`).join(", ")}`;
@@ -137,7 +137,7 @@ function otherScheme(spec: EtcdSpec, claims: VolumeRecord[]): CodedProblem | und
     path: "etcd:tls",
     value: spec.tls ? "set" : "absent",
     rule: `${STILL_THERE} (${named(spec, [other])}), and their members know each other by ${other.scheme} URLs: with ${wanted} they would never find each other`,
-    fix: `Start the cluster ${other.scheme === "https" ? "with TLS as before" : "without TLS"} and change that when it runs, or delete the PersistentVolumeClaims and all data with them`,
+    fix: `Start the cluster ${other.scheme === "https" ? "with TLS as before" : "without TLS"} and change that once it is running, or delete the PersistentVolumeClaims and all data with them`,
   };
 }
 
@@ -178,7 +178,7 @@ function otherCluster(spec: EtcdSpec, claims: VolumeRecord[]): CodedProblem | un
     code: "ETCD_OLD_VOLUMES_FOUND",
     path: "etcd:name",
     value: spec.name,
-    rule: `the volumes are of different clusters: ${named(spec, others)} and ${first.name} do not belong together. Their members would form two clusters, or none`,
+    rule: `the volumes are from different clusters: ${named(spec, others)} and ${first.name} do not belong together. Their members would form two clusters, or none`,
     fix: "Restore the PersistentVolumeClaims of one cluster, or delete those of the cluster that you do not need, and its data with them",
   };
 }
@@ -192,7 +192,7 @@ function lostMajority(spec: EtcdSpec, claims: VolumeRecord[]): CodedProblem | un
     code: "ETCD_DATA_LOST",
     path: "etcd:replicas",
     value: replicas,
-    rule: `of the ${replicas} volumes of an earlier cluster only ${claims.length} ${claims.length === 1 ? "exists" : "exist"} (${named(spec, claims)}): the members without data would be a majority, and do not start`,
+    rule: `of the ${replicas} volumes of a previous cluster, only ${claims.length} ${claims.length === 1 ? "exists" : "exist"} (${named(spec, claims)}): the members without data would be a majority, and do not start`,
     fix: "Restore the missing PersistentVolumeClaims. If they are lost for good, docs/recovery.md (Most of the volumes are lost) starts the cluster from the remaining data",
   };
 }

@@ -19,7 +19,7 @@ export function causeLines(cluster: Cluster, pods: LivePod[]): string[] {
 }
 
 const REMEDIES: Record<StartFailure["kind"], string> = {
-  image: "Correct etcd:image or etcd:version, or give access with etcd:pod.imagePullSecrets",
+  image: "Correct etcd:image or etcd:version, or grant access with etcd:pod.imagePullSecrets",
   memory: "Raise etcd:resources.limits.memory",
   crash: "If the config is the cause, correct etcd:settings, etcd:extraArgs or etcd:extraEnv",
   config: "Correct etcd:pod or etcd:extraEnv, or create what they name",

@@ -86,7 +86,7 @@ async function checkMembers(cluster: Cluster, pods: LivePod[], question: Questio
 /** What each alarm means, and how to clear it. etcd never clears an alarm by itself. */
 const ALARMS: Record<string, string> = {
   NOSPACE:
-    " (no write is accepted: a new value of etcd:maintenance.defragment frees space and disarms the alarm, and so does a larger etcd:settings.quota)",
+    " (writes are rejected: a new value of etcd:maintenance.defragment frees space and disarms the alarm, and so does a larger etcd:settings.quota)",
   CORRUPT:
     " (the data of a member differs: `etcdctl endpoint hashkv --cluster` shows which. Run `etcdctl alarm disarm`, then replace that member)",
 };

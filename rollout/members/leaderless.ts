@@ -89,7 +89,7 @@ export async function splitAdvice(cluster: Cluster): Promise<string | undefined>
     ? ["DNS and firewalls", "etcd:extraArgs or etcd:extraEnv"]
     : ["DNS and NetworkPolicies", "etcd:pod, etcd:extraArgs or etcd:extraEnv"];
   const state = names.length > 1 ? "run without a leader, so they" : "runs without a leader, so it";
-  return `${names.join(", ")} ${state} cannot reach a majority on port 2380. Check ${causes}. If a setting is the cause, such as ${keys}, correct it: an update restarts such members only if it has other settings for them`;
+  return `${names.join(", ")} ${state} cannot reach a majority on port 2380. Check ${causes}. If a setting is the cause, such as ${keys}, correct it: an update restarts such members only if their settings change`;
 }
 
 const advised = new WeakSet<Error>();

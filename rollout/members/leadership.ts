@@ -32,7 +32,7 @@ export async function moveLeader(
     if (typeof handover !== "object") return handover;
     const stalled = await handOver(cluster, handover, journal);
     if (stalled.length === 0) return undefined;
-    const reason = `${step.member} has taken the leadership back: ${cannotDial(stalled, step.successor)}`;
+    const reason = `${step.member} has become the leader again: ${cannotDial(stalled, step.successor)}`;
     // Give up after two attempts, because each transfer may drop writes.
     if (attempt === 2) throw new FatalError("ETCD_QUORUM_AT_RISK", reason);
     cluster.ports.report.progress?.(reason);
@@ -74,7 +74,7 @@ async function prepare(
   const { voters = [], leaderId } = verdict;
   const [asked, to] = [member, successor].map((name) => voters.find((voter) => voter.pod.name === name));
   const from = pod && leaderId ? { id: leaderId, pod } : asked;
-  if (!from || !to) return `${successor} cannot take over`;
+  if (!from || !to) return `${successor} cannot become the leader`;
   const handover = { from, to, followers: [from, ...voters.filter((voter) => voter !== to && voter !== asked)] };
   const problem =
     (await missingLinksOf(cluster, verdict, successor)) ?? (await missingDials(health, verdict, handover));
@@ -82,7 +82,7 @@ async function prepare(
   const now = await health.ask();
   if (typeof now === "string") return now;
   const isSame = now.leaderId === leaderId && now.voters?.some((voter) => voter.pod.uid === to.pod.uid);
-  return isSame ? handover : "the members have changed meanwhile";
+  return isSame ? handover : "the members have changed in the meantime";
 }
 
 async function missingDials(

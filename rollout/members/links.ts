@@ -146,7 +146,7 @@ async function awaitResolved(
     const found = await problem();
     if (found) return found;
     since = before ?? askedAt;
-    return askedAt - since >= holdMs ? { done: true } : "the connections are not proven to last yet";
+    return askedAt - since >= holdMs ? { done: true } : "the connections have not been stable for long enough";
   };
   const options = { deadlineMs: deadlineMs + holdMs, intervalMs: 500 };
   return (await cluster.wait("ETCD_QUORUM_AT_RISK", what, look, options).catch(overdue)) === true;

@@ -108,8 +108,8 @@ export function costLine(steps: PlanStep[], lockouts: Lockout[] = [], hasOutage 
   const order = steps.some(stopsCluster) ? "" : pace;
   const { volume, volumes } = volumeWords(areOnHosts(steps));
   const parts = [
-    ...counted(restarts, "restart", `restarts of members${order}`),
-    ...counted(held, "member holds requests", "members hold requests, one at a time"),
+    ...counted(restarts, "restart", `member restarts${order}`),
+    ...counted(held, "member blocks requests", "members block requests, one at a time"),
     ...counted(deletedVolumes, `${volume} is deleted`, `${volumes} are deleted`),
   ];
   const writes = hasOutage && !steps.some(pauses) ? [] : [writesText(steps, lockouts.length > 0)];
@@ -139,8 +139,8 @@ function writesText(steps: PlanStep[], locksOut: boolean): string {
   if (steps.filter(isOfDownMember).some(pauses)) return "reads and writes resume when a majority is back";
   const reasons = steps
     .filter(pauses)
-    .map((step) => (effectOf(step) === "unresponsive" ? "holds requests" : "restarts"));
-  if (reasons.length === 0) return `reads and writes go on${locksOut ? " for clients with access" : ""}`;
+    .map((step) => (effectOf(step) === "unresponsive" ? "blocks requests" : "restarts"));
+  if (reasons.length === 0) return `reads and writes continue${locksOut ? " for clients with access" : ""}`;
   return `writes pause while a member ${[...new Set(reasons)].join(" or ")}`;
 }
 

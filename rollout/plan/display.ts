@@ -15,6 +15,7 @@ export function displayLabel(step: PlanStep, count?: number): string | undefined
   if (step.during === "rolling-restart") return count ? `rolling restart ${count}` : undefined;
   // Members are also added after a restore, where "scale up" would suggest a change of `replicas`.
   if (step.during === "scale-up") return "add members";
+  if (step.during === "give-up-migration") return "abort the migration";
   return step.during === "scale-down" ? "scale down" : labelOf(step);
 }
 
@@ -25,6 +26,18 @@ function displayWords(step: PlanStep): string {
       return "prepare the members' new settings";
     case "call-off":
       return `cancel the request for ${step.source}, and delete its test copy`;
+    case "save":
+      return "save the current data as another snapshot";
+    case "disarm":
+      return step.during === "maintenance" ? "disarm the NOSPACE alarm" : `disarm the CORRUPT alarm of ${step.member}`;
+    case "version-ask":
+      return "query the members' etcd version, which none reports now";
+    case "version-settle":
+      return `wait until the cluster version is ${step.to}`;
+    case "adopt":
+      return `adopt the cluster from ${step.owner}`;
+    case "further":
+      return "apply the other changes";
     case "install-certificate":
       return step.folder === undefined
         ? "install the new certificates; members restart only if their CA or their settings change"
@@ -103,7 +116,7 @@ export function purposeText(purpose: Purpose): string {
     case "repair":
       return "repair members that do not trust their own certificates";
     case "revive":
-      return "repair members that fail with their present settings";
+      return "repair members that fail with their current settings";
     case "version":
       return `members run etcd ${purpose.to}`;
     case "image":

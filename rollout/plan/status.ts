@@ -36,7 +36,7 @@ export class Status {
   during(activity: string): string {
     if (!this.restart) return this.running ? this.placed(this.running, activity) : activity;
     const { step, place, count, isDone } = this.restart;
-    return `${step.member} ${place!.turn}/${place!.of}${isDone ? " done" : ""}, round ${count}: ${activity}`;
+    return `${step.member} ${place!.turn}/${place!.of}${isDone ? " done" : ""}, rolling restart ${count}: ${activity}`;
   }
 
   private placed(step: PlanStep, text: string): string {

@@ -48,7 +48,7 @@ function repairNotes({ cluster }: Observation, { members, pauses }: Repair, vote
     "members do not trust the certificates in their own Secrets: no update ran after their CA was renewed, and since then the certificates were renewed with its new key, or the CA's old certificate has expired";
   const cost = pauses
     ? `repair: writes pause for about one restart, from the restart of member ${replicas - majorityOf(replicas) + 1} of ${replicas} until ${majorityOf(replicas)} members trust each other; no acknowledged write is lost, because every member keeps its volume`
-    : "repair: members trust each other, so writes go on; members are restarted one at a time";
+    : "repair: members trust each other, so writes continue; members are restarted one at a time";
   const evidence = `repair: the update checks before each restart (${members.join(", ")}) that the member still has its own PersistentVolumeClaim, and afterwards that the member has the same ID`;
   const pausesBySize = replicas === 1 || (needsEveryVoter(voters) && !pauses);
   return [why, pausesBySize ? pauseNote(voters) : cost, evidence];

@@ -72,8 +72,8 @@ export function usedWarning(entry: Entry, ledger: Ledger, found?: Case): string 
 
 function usedReason({ declined }: Entry): string {
   return declined === undefined
-    ? "this value was used before, and each value counts once"
-    : `an earlier update has declined this value (at that time: ${declined.replace("called off", "cancelled")})`;
+    ? "this value was used before, and each value works only once"
+    : `a previous update declined this value (at that time: ${declined.replace("called off", "cancelled")})`;
 }
 
 /** Explains why a request is skipped, and what to write instead. */
@@ -86,7 +86,7 @@ export function skipWarning(request: Request, { entries }: Ledger, reason: strin
 }
 
 function notCarriedOut(request: Request, reason: string, fix: string): string {
-  return describeProblem(requestProblem(request, { rule: `is not carried out: ${reason}`, fix }));
+  return describeProblem(requestProblem(request, { rule: `is skipped: ${reason}`, fix }));
 }
 
 export function declineStep(request: Request): PlanStep {

@@ -102,7 +102,7 @@ async function passOver(rule: RequestRule, asking: Asking): Promise<void> {
 }
 
 function earlyWarning(request: Request): string {
-  const rule = "is not carried out by the update that creates the cluster, or takes it over";
+  const rule = "is skipped by the update that creates or adopts the cluster";
   return describeProblem(requestProblem(request, { rule, fix: "Leave it out, or write a new value afterwards" }));
 }
 

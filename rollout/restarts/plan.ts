@@ -124,7 +124,7 @@ function notesFor(
   if (replicas === 1) return { notes: pause };
   if (!leader) return { notes: ["the leader is not known now; it is restarted last", ...pause] };
   if (!steps.some(({ kind, member }) => kind === "restart" && member === leader)) return { notes: pause };
-  const leaderNote = `${leader} leads now and is restarted last; the order changes if another member takes over`;
+  const leaderNote = `${leader} is the leader and is restarted last; the order changes if the leader does`;
   return { notes: [leaderNote, ...pause], leaderNote };
 }
 

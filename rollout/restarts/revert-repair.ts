@@ -24,7 +24,7 @@ export async function takeBack(cluster: Cluster, repair: FailedRepair): Promise<
   if (!manifest) return false;
   const { template } = cluster.platform.words;
   refuseForeignTemplate(await cluster.workload(), repair.revision);
-  await cluster.retry(`the former ${template} to be set`, () => cluster.platform.members.setTemplate(manifest));
+  await cluster.retry(`the previous ${template} to be set`, () => cluster.platform.members.setTemplate(manifest));
   const workload = await awaitTemplate(cluster);
   await cluster.wait("ETCD_MEMBER_NOT_READY", "the members to run again", async () => {
     const pods = await cluster.pods();
@@ -34,7 +34,7 @@ export async function takeBack(cluster: Cluster, repair: FailedRepair): Promise<
     const runs = ({ name }: LivePod): boolean =>
       pods.some((pod) => pod.name === name && pod.running && !(pod.failure && pod.revision === repair.revision));
     const down = repair.former.find((pod) => !runs(pod));
-    return down ? `${down.name} does not run` : { done: undefined };
+    return down ? `${down.name} is not running` : { done: undefined };
   });
   return true;
 }

@@ -97,15 +97,15 @@ export class Rollback {
       if (leaderless.length > 0) {
         const repair = { history: this.history, manifest: this.next, revision: this.revision!, former: leaderless };
         if (stuck.some(isDown) && (await takeBack(this.cluster, repair)))
-          error.message += `\nThe update has restored the former ${template}, with which the members ran without a quorum`;
+          error.message += `\nThe update has restored the previous ${template}, with which the members ran without a quorum`;
         return error;
       }
       const way = await this.wayBack(pods);
       if (!way) return this.withAdvice(error, pods);
       const members = await this.goBack(way);
-      error.message += `\nThe update has given ${members.join(", ")} the former ${template} again, and all members serve. Each update with this config tries the new one again`;
+      error.message += `\nThe update has given ${members.join(", ")} the previous ${template} again, and all members serve. Each update with this config tries the new one again`;
     } catch (second) {
-      error.message += `\nThe former ${template} has not helped: ${failedStep(second).message}`;
+      error.message += `\nThe previous ${template} has not helped: ${failedStep(second).message}`;
     }
     return error;
   }
@@ -151,10 +151,10 @@ export class Rollback {
     const { cluster } = this;
     const { template } = cluster.platform.words;
     cluster.ports.report.progress?.(
-      `${members.join(", ")} cannot start, so the update restores the former ${template}`,
+      `${members.join(", ")} cannot start, so the update restores the previous ${template}`,
     );
     refuseForeignTemplate(await cluster.workload(), this.revision!);
-    await cluster.retry(`the former ${template} to be set`, () => cluster.platform.members.setTemplate(manifest));
+    await cluster.retry(`the previous ${template} to be set`, () => cluster.platform.members.setTemplate(manifest));
     const workload = await awaitTemplate(cluster);
     const mustGoBack = (pod: LivePod): boolean =>
       pod.revision === this.revision &&
@@ -169,7 +169,7 @@ export class Rollback {
     const down = pods.filter(({ ready, exit = "other" }) => !ready && exit === "other").map(({ name }) => name);
     const [name, ...others] = [...down, ...this.withoutPod(pods)];
     if (error.failureCode === "ETCD_MEMBER_NOT_READY" && name && others.length === 0)
-      error.message += `\nNo other member restarts until ${name} is back. Remove the cause, or revert the config and run pulumi up, which first gives ${name} its former ${this.cluster.platform.words.template}`;
+      error.message += `\nNo other member restarts until ${name} is back. Remove the cause, or revert the config and run pulumi up, which first gives ${name} its previous ${this.cluster.platform.words.template}`;
     return error;
   }
 }

@@ -225,7 +225,7 @@ export class RollingRestarter {
     const { spec, ports } = this.cluster;
     const workload = this.workload!;
     if (before.leader === member && spec.replicas > 1)
-      throw new FatalError("ETCD_QUORUM_AT_RISK", `${member} leads, and no other ready voter can take over`);
+      throw new FatalError("ETCD_QUORUM_AT_RISK", `${member} is the leader, and no other ready voter can take over`);
     await awaitPeerResolvable(this.cluster, before, member);
     const updated = pods.filter(({ revision }) => revision === workload.updateRevision);
     this.journal.beginRestart(

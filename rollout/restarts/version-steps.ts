@@ -136,7 +136,7 @@ async function cancel(cluster: Cluster, live: LiveVersions): Promise<string | un
 
 async function downgrade(cluster: Cluster, live: LiveVersions, to: Minor): Promise<string | undefined> {
   if (downgradeOf(live) !== to) return setDowngrade(cluster, to);
-  if (clusterRelease(live) !== to) return `the cluster still speaks ${clusterRelease(live)}`;
+  if (clusterRelease(live) !== to) return `the cluster version is still ${clusterRelease(live)}`;
   const behind = live.members.filter(({ storage }) => storage !== undefined && minorOf(storage) !== to);
   return behind.length === 0 ? undefined : `${behind.map(({ name }) => name).join(", ")} has not migrated its data`;
 }
@@ -156,7 +156,7 @@ function snapshot(cluster: Cluster): ReasonOf {
     written ||= clusterRelease(live) === "3.5";
     if (!written) return "not every member has written a snapshot";
     if (enabled !== undefined) return setDowngrade(cluster, undefined);
-    return clusterRelease(live) === "3.6" ? undefined : `the cluster still speaks ${clusterRelease(live)}`;
+    return clusterRelease(live) === "3.6" ? undefined : `the cluster version is still ${clusterRelease(live)}`;
   };
 }
 
@@ -166,7 +166,7 @@ async function settle(cluster: Cluster, live: LiveVersions, to: Minor): Promise<
   const enabled = downgradeOf(live);
   if (enabled !== undefined && enabled !== to) return setDowngrade(cluster, undefined);
   if (enabled !== undefined) return "the downgrade has not ended yet";
-  return clusterRelease(live) === to ? undefined : `the cluster still speaks ${clusterRelease(live)}`;
+  return clusterRelease(live) === to ? undefined : `the cluster version is still ${clusterRelease(live)}`;
 }
 
 /**
@@ -175,10 +175,10 @@ async function settle(cluster: Cluster, live: LiveVersions, to: Minor): Promise<
  */
 async function awaitNeighbour(cluster: Cluster): Promise<void> {
   const target = minorOf(cluster.spec.version);
-  const what = `the cluster to speak etcd ${nextMinor(target, -1)} or ${target}`;
+  const what = `the cluster version to be ${nextMinor(target, -1)} or ${target}`;
   const look = async () => {
     const now = clusterRelease(await askVersions(cluster));
-    return now === undefined || Math.abs(minorsBetween(now, target)) <= 1 ? { done: undefined } : `it speaks ${now}`;
+    return now === undefined || Math.abs(minorsBetween(now, target)) <= 1 ? { done: undefined } : `it is ${now}`;
   };
   await cluster.wait("ETCD_VERSION_MISMATCH", what, look, POLL);
 }

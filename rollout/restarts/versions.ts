@@ -219,7 +219,7 @@ function otherBinary({ version, hosts }: EtcdSpec, running: string[]): string {
 
 function consequence(live: LiveVersions, target: Minor): string {
   const steps = minorsBetween(expectedRelease(live, target), target);
-  if (steps > 0) return `; when every member runs ${target}, only a downgrade leads back`;
-  if (steps < 0) return `; features of ${nextMinor(target)} are not available any more when the downgrade is enabled`;
+  if (steps > 0) return `; when every member runs ${target}, going back requires a downgrade`;
+  if (steps < 0) return `; features of ${nextMinor(target)} become unavailable once the downgrade is enabled`;
   return "";
 }

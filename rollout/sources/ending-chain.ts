@@ -114,7 +114,7 @@ export class RenewedChains {
     const now = this.cluster.ports.clock.now();
     const next = firstEndingCa(chain, this.bundle, now);
     if (!next)
-      return "signs with a CA that members do not trust yet. Set etcd:tls.rotate to a new value to change to that CA";
+      return "signs with a CA that members do not trust yet. Set etcd:tls.rotate to a new value to rotate to that CA";
     if (endOf(next) > endOf(ca) && isAccepted(chain, [this.bundle], now)) return undefined;
     return "has no chain that lasts longer. Renew that CA, and run an update before it expires";
   }

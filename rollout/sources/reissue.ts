@@ -56,7 +56,7 @@ function overdue(leaf: X509Certificate, asked: LeafSpec, now: number): string | 
   // As in cert-manager: if the lifetime is shorter than `renewBefore`, the window is a third of the lifetime.
   const window = renewBefore < to - from ? renewBefore : (to - from) / 3;
   if (to < now) return `it expired on ${leaf.validTo}`;
-  return to - now < window / 2 ? `it ends on ${leaf.validTo} and was not renewed in time` : undefined;
+  return to - now < window / 2 ? `it expires on ${leaf.validTo} and was not renewed in time` : undefined;
 }
 
 /** The certificates that still have to be rotated for the token. */

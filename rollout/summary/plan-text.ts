@@ -72,7 +72,7 @@ function headline({ steps, cost }: PlanSummary): string {
         ? ["members are stopped or replaced"]
         : []),
     ...(isRepair ? [`a repair${then}`] : count > 0 ? [restarts] : []),
-    ...(cost.mayBeMore ? ["the update may need restarts that the preview cannot foresee"] : []),
+    ...(cost.mayBeMore ? ["the update may need restarts that the preview cannot predict"] : []),
   ];
   return parts.join("; ") || "no member restarts";
 }

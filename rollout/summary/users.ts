@@ -10,7 +10,7 @@ import type { PlanReport } from "./plan-report";
 export const UNKNOWN_USER_STEPS = "users: the steps are known when the members answer";
 
 const LOCK =
-  "from then on, etcd refuses clients without a user; if clients show certificates, the common name is the user";
+  "from then on, etcd refuses clients without a user; if clients present certificates, the common name is the user";
 
 interface UsersRequest {
   previous: EtcdSpec | undefined;
@@ -38,7 +38,7 @@ export async function reportUsers(
   const own = [...steps.filter((step) => !earlier.some((each) => same(each, step))), ...restarts];
   const notes = found.steps.some(({ kind }) => kind === "enable") ? [LOCK] : [];
   if (isPreview) report.plan([...stepLines(own), ...notes], own);
-  if (deleted.length > 0) report.warn(`this update deletes users of etcd: ${deleted.join(", ")}`);
+  if (deleted.length > 0) report.warn(`this update deletes etcd users: ${deleted.join(", ")}`);
   const isTold = whole?.lockouts?.some(({ kind }) => kind === lockout?.kind);
   if (lockout?.warning && !isTold) report.warn(lockout.warning, isPreview ? undefined : lockout.summary);
   for (const user of found.passwordless) report.warn(takesNoPassword(user));

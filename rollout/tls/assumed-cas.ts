@@ -8,7 +8,7 @@ import { issuersOf } from "../sources";
 import type { Trust } from "../x509";
 import { predictCas } from "./predicted-cas";
 
-const ASSUMED = "this account cannot see the coming CA, so the plan assumes that it is new";
+const ASSUMED = "this account cannot see the next CA, so the plan assumes that it is new";
 
 /**
  * The CAs of the new certificates, for an account that may be unable to read their Secrets. In that case the config

@@ -71,7 +71,7 @@ async function otherIssuer(
   const [own, server] = await Promise.all(refs.map((ref) => peekCa(ports, spec.namespace, ref)));
   const differs = own && server ? certificatesBeyond(server, own).length > 0 : undefined;
   if (differs === false) return undefined;
-  const rule = `does not use the trust bundle, and Secret ${leaf.secretName} has another issuer than the server certificate, so its ca.crt ${differs ? "lacks" : "may lack"} the members' CA after each renewal`;
+  const rule = `does not use the trust bundle, and Secret ${leaf.secretName} has a different issuer from the server certificate, so its ca.crt ${differs ? "lacks" : "may lack"} the members' CA after each renewal`;
   if (isNew && differs) return { ...problemOf(application, rule, mountFirst(planning)), isCertain: true };
   const fix = `${mountFirst(planning)}, or give it the new CA while ${PAUSE_KEY} is true`;
   return { ...problemOf(application, rule, fix), cutsOff: !previous?.tls?.pauseCAChange };
@@ -112,7 +112,7 @@ async function staleCopy(
     const rule = `does not use the trust bundle, but ${kind} ${name}, which ${isOfMembers ? "never has both CAs" : "has the members' old CA and lacks the new one"}`;
     if (isOfMembers)
       return { ...problemOf(application, rule, mountFirst(planning)), isCertain: !servesOldServerCert(observation) };
-    const fix = `${mountFirst(planning)}. Or, while ${PAUSE_KEY} is true, put the output caBundle there and restart the application`;
+    const fix = `${mountFirst(planning)}. Or, while ${PAUSE_KEY} is true, put the caBundle output there and restart the application`;
     return problemOf(application, rule, fix);
   }
   return undefined;
@@ -126,9 +126,9 @@ function has(text: string, { raw }: X509Certificate): boolean {
 /** Warns that the update assumes `ca.crt`, because a pod's spec does not show which files the program reads. */
 async function assumption({ cluster }: Planning<KubePorts>, { ref, leaves: [leaf] }: Application): Promise<string> {
   const { spec } = cluster;
-  const text = `${ref} does not use ConfigMap ${trustBundleName(spec)}, so the update keeps both CAs in ca.crt of Secret ${leaf!.secretName} while the CA changes. If it reads another file, it needs the new CA there`;
+  const text = `${ref} does not use ConfigMap ${trustBundleName(spec)}, so the update keeps both CAs in ca.crt of Secret ${leaf!.secretName} during the CA rotation. If it reads another file, it needs the new CA there`;
   if (!spec.tls!.pauseCAChange || !leaf!.issuerRef) return text;
   const certificate = await cluster.get(CERT_MANAGER, "Certificate", certificateName(spec, leaf!.alias));
   const { renewalTime } = (certificate?.status ?? {}) as { renewalTime?: string };
-  return `${text}. A renewal by cert-manager takes the old CA out until the next update, so end the pause before ${renewalTime ?? "the next one"}`;
+  return `${text}. A renewal by cert-manager removes the old CA until the next update, so end the pause before ${renewalTime ?? "the next one"}`;
 }

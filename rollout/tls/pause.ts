@@ -39,7 +39,7 @@ async function mentionPause(planning: Planning, settled: Trust | undefined): Pro
   const old = certificatesBeyond(bundle?.pem ?? "", (settled ?? bundle)?.pem);
   const warning =
     old.length > 0 || servesOldServerCert(observation)
-      ? `${KEY} pauses the change of the CA: members still trust ${describeOldCas(old, settled) || "the old CA"}, and keep their server certificate. When every client has loaded the output caBundle and its new certificate, remove the key`
+      ? `${KEY} pauses the CA rotation: members still trust ${describeOldCas(old, settled) || "the old CA"}, and keep their server certificate. When every client has loaded the caBundle output and its new certificate, remove the key`
       : `${KEY} is set: a CA rotation pauses as soon as the members trust both CAs`;
   return { warnings: [warning] };
 }
@@ -159,7 +159,7 @@ function unnamedMember({ request: { spec } }: Update, { certificate }: SecretMat
 }
 
 /** Returns the warning. Throws `Refusal` if the update cannot proceed without a new certificate. */
-function notRenewed(update: Update, { held, validTo }: Renewal, why = "the old CA issues no other"): string {
+function notRenewed(update: Update, { held, validTo }: Renewal, why = "the old CA cannot issue a new one"): string {
   const unnamed = unnamedMember(update, held);
   if (unnamed) {
     const rule = `keeps a server certificate that does not name ${unnamed}, and ${why}`;

@@ -81,9 +81,9 @@ function unreadyMemberWarnings({ cluster, pods }: Observation, parts: readonly P
 /** Reports an existing outage. The update itself locks nobody out, so the plan would otherwise say clients are fine. */
 export async function mentionOutage(planning: Planning): Promise<Part> {
   const { observation } = await planning.live();
-  if (observation.blamed) return { outage: "all clients are refused while the alarm CORRUPT is raised" };
+  if (observation.blamed) return { outage: "all clients are refused while the CORRUPT alarm is raised" };
   if (observation.alarms?.includes(NO_SPACE))
-    return { outage: "clients cannot write while the alarm NOSPACE is raised" };
+    return { outage: "clients cannot write while the NOSPACE alarm is raised" };
   return lacksQuorum(observation) ? { outage: "clients cannot write while the cluster has no quorum" } : {};
 }
 

@@ -62,6 +62,6 @@ function shrinksFile(step: PlanStep, pod: LivePod): boolean {
 function withEarlierGrowth(problem: CodedProblem): CodedProblem {
   return {
     ...problem,
-    fix: `${problem.fix} in an earlier update, because the restart for a new CA precedes the growth`,
+    fix: `${problem.fix} in a separate update first, because members restart for a new CA before volumes grow`,
   };
 }

@@ -122,7 +122,7 @@ async function runFirstHalf(execution: Execution, request: TrustRequest): Promis
   if (caBundle === undefined)
     throw new FatalError(
       "ETCD_CHANGED_EXTERNALLY",
-      `the trust bundle of ${request.spec.name} was deleted during the update. Run the update again, which writes it anew`,
+      `the trust bundle of ${request.spec.name} was deleted during the update. Run the update again, which recreates it`,
     );
   return { caBundle, revision: trustRevision(caBundle), settled, ...journal.record() };
 }

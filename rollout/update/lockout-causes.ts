@@ -197,7 +197,7 @@ function authCauses({ liveTls, lastTls }: Observation, { tls }: EtcdSpec): Cause
   return [
     {
       kind: "auth",
-      change: "members begin to require a client certificate",
+      change: "members start requiring a client certificate",
       victims: "clients without a certificate",
       fix: "keep `etcd:tls.client.auth: none` until they have one",
       hits: lacksOurCertificate,
@@ -212,8 +212,8 @@ function commonNameCauses({ liveTls, cluster }: Observation, { tls }: EtcdSpec):
   if (!cluster.signsIn || [before, after].sort().join() !== "required,verify") return [];
   const [change, victims] =
     after === "required"
-      ? ["members begin to take the common name for the user", "clients of the HTTP gateway that have a common name"]
-      : ["members stop taking the common name for the user", "clients without a password"];
+      ? ["members start using the common name as the user", "HTTP gateway clients that have a common name"]
+      : ["members stop using the common name as the user", "clients without a password"];
   const fix = `keep \`etcd:tls.client.auth: ${before}\``;
   return [{ kind: "auth", change, victims, fix, hits: lacksOurCertificate, isUncertain: true }];
 }
@@ -238,7 +238,7 @@ function nameCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
   return [
     {
       kind: "names",
-      change: isNew ? "members begin to check the names of clients" : `members stop admitting ${gone.join(", ")}`,
+      change: isNew ? "members start checking client names" : `members stop admitting ${gone.join(", ")}`,
       victims: "clients whose certificate has no allowed name",
       fix,
       fixForPods: tls!.secrets ? undefined : `${fix}, or first give them certificates of \`etcd:tls.clients\``,

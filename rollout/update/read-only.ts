@@ -16,7 +16,7 @@ import { Planner } from "./planner";
 import type { Preview, RolloutRequest } from "./rollout";
 
 const NOT_CHECKED =
-  "not checked, because this account may only read: health, leader, certificates, users, one-time requests, and whether new pods can start";
+  "not checked, because this account is read-only: health, leader, certificates, users, one-time requests, and whether new pods can start";
 
 const UNSEEN: Lockout = {
   kind: "unseen",
@@ -40,7 +40,7 @@ export function readOnlyPorts<P extends KubePorts>(ports: P): P {
     etcd: new Proxy(ports.etcd, { get: () => silent }),
     kube: overriding(kube, {
       missingPermissions: async () => [],
-      apply: () => Promise.reject(new Failure("forbidden", "this account may only read")),
+      apply: () => Promise.reject(new Failure("forbidden", "this account is read-only")),
       secretMaterial: (namespace, name) => ifReadable(namespace, "get", () => kube.secretMaterial(namespace, name)),
       get: (...call) =>
         call[1] === "Secret" ? ifReadable(call[2], "get", () => kube.get(...call)) : kube.get(...call),
@@ -105,7 +105,7 @@ function unplannedWarnings(previous: EtcdSpec | undefined, spec: EtcdSpec): stri
     .filter(([key, value]) => value !== undefined && !isDeepStrictEqual(value, before[key]))
     .map(
       ([key]) =>
-        `etcd:${key} can replace members or their data, and an account that may only read cannot plan its steps. Preview it with the account that runs the update`,
+        `etcd:${key} can replace members or their data, and a read-only account cannot plan its steps. Preview it with the account that runs the update`,
     );
 }
 

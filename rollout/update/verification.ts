@@ -72,7 +72,7 @@ function isChangedAfterRollout({ annotations }: LivePod, { templateAnnotations }
 }
 
 function outdated(pod: LivePod, workload: LiveWorkload): string {
-  const what = `${pod.name}: was created from another template than the workload has now`;
+  const what = `${pod.name}: was created from a template other than the workload's current one`;
   if (!isChangedAfterRollout(pod, workload)) return `${what}; run the update again`;
   return `${what}; this one was changed after the rolling restart, by a transform or a policy of the program, or by hand. Exclude the workload from transforms and policies (the config has keys for its flags, variables, resources and image), and run the update again`;
 }
@@ -96,7 +96,7 @@ export async function inspectMembership(cluster: Cluster, knocks = true): Promis
     const wanted = peerUrl(spec, ordinal, peerScheme(finalStage(spec)));
     if (!member) reasons.push(`${name}: is not in the member list`);
     else if (withoutPeerService(spec, ordinal, member.peerUrls).join() !== wanted) {
-      reasons.push(`${name}: is registered under ${member.peerUrls.join(" and ")} instead of ${wanted}`);
+      reasons.push(`${name}: is registered as ${member.peerUrls.join(" and ")} instead of ${wanted}`);
     }
   }
   const left = verdict.members.filter((member) => (ordinalOf(spec, member) ?? 0) >= spec.replicas);

@@ -36,7 +36,7 @@ export async function stillUsedProblems(
       "ETCD_CLIENT_RESTART_FAILED",
       `${leafPath(alias)}.restart`,
       ref,
-      `has pods that go on signing in as ${user}, because ${why}, and the update deletes that user`,
+      `has pods that keep signing in as ${user}, because ${why}, and the update deletes that user`,
       `Keep ${user} in etcd:auth.users until every pod has started with the new certificate`,
     );
   });

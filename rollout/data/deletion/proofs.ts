@@ -55,7 +55,7 @@ async function proveNeverWritten(deletion: OfClaims): Promise<string | undefined
   if (pods.some(({ ready }) => ready) || volumes.some(({ content }) => content === "written"))
     throw new FatalError(
       "ETCD_CHANGED_EXTERNALLY",
-      "the members have formed a cluster meanwhile, and keep their volumes. Run the update again",
+      "the members have formed a cluster in the meantime, and keep their volumes. Run the update again",
     );
   return unless(deletion, ({ metadata }) =>
     volumes.some((volume) => volume.claim.metadata.uid === metadata.uid && isEmpty(volume, workload)),

@@ -15,7 +15,7 @@ export async function proveCutOff(
 ): Promise<StopProblem> {
   const report = await watch.look();
   if (!report.cutOff.some((pod) => pod.name === name && pod.uid === uid))
-    return `${name} has not shown that it stays without a leader`;
+    return `${name} has not been without a leader for long enough`;
   if (!mayHideQuorum(report)) return undefined;
   return `${report.silent.map((pod) => pod.name).join(", ")} do not answer, and may have a quorum`;
 }

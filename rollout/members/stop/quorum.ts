@@ -58,7 +58,7 @@ export async function proveDrain(cluster: Cluster, { pod, health }: Drain): Prom
 
 async function proveDown(cluster: Cluster, { name }: LivePod): Promise<StopProblem> {
   const pods = await cluster.allPods();
-  return pods.some((pod) => pod.name === name && mayVote(pod)) ? `${name} runs again` : undefined;
+  return pods.some((pod) => pod.name === name && mayVote(pod)) ? `${name} is running again` : undefined;
 }
 
 /** Whether the voters that answered a health check form a majority without this member. */
@@ -130,10 +130,10 @@ export async function handOver(cluster: Cluster, restart: Restart, journal: Jour
   const { pod } = restart;
   if (restart.reason === "rejoined") return handOverToRestarted(cluster, restart, journal);
   const successor = await successorOf(cluster, pod);
-  if (!successor) return `${pod.name} leads, and cannot hand over now`;
+  if (!successor) return `${pod.name} is the leader, and cannot transfer leadership now`;
   return (
     (await moveLeader(votingHealth(cluster), { member: pod.name, successor: successor.name }, journal)) ??
-    `${pod.name} has just led`
+    `${pod.name} was the leader a moment ago`
   );
 }
 
@@ -142,7 +142,7 @@ async function handOverToRestarted(cluster: Cluster, { pod, workload }: Restart,
   const voters = typeof verdict === "string" ? [] : verdict.voters!;
   const from = voters.find((voter) => voter.pod.name === pod.name);
   const to = voters.find((voter) => voter.pod.revision === workload.updateRevision);
-  if (!from || !to) return `${pod.name} leads, and cannot hand over now`;
+  if (!from || !to) return `${pod.name} is the leader, and cannot transfer leadership now`;
   await moveLeaderWithoutDials(cluster, from, to, journal);
-  return `${pod.name} has just led`;
+  return `${pod.name} was the leader a moment ago`;
 }

@@ -26,7 +26,7 @@ export async function foreignClaimsWarning(cluster: KubeCluster): Promise<string
   const claims = (await readClaims(cluster).catch(tolerate("forbidden"))) ?? [];
   const names = namesOf(claims.filter(({ claim }) => isForeign(claim, cluster.spec)));
   if (names.length === 0) return undefined;
-  return `the members would write to PersistentVolumeClaim ${names.join(", ")}, which this cluster has not made. It will not serve data that another installation has left there. To bring that data along, start the previous etcd again, choose another etcd:name, and set etcd:migrate (docs/migrate.md). If you have made the claims for this cluster, there is nothing to do`;
+  return `the members would write to PersistentVolumeClaim ${names.join(", ")}, which this cluster did not create. It will not serve data that another installation has left there. To migrate that data, start the previous etcd again, choose another etcd:name, and set etcd:migrate (docs/migrate.md). If you created the PVCs for this cluster, there is nothing to do`;
 }
 
 /**
@@ -49,12 +49,12 @@ export async function leftoverVolumeNotes(
     warnings: about(
       misplaced,
       (named) =>
-        `the members will wait for ${named} to get a volume of another StorageClass than etcd:storage.class. If a failed install has left these claims, first run ${deletion(spec, misplaced)}`,
+        `the members will wait for ${named} to get a volume whose StorageClass differs from etcd:storage.class. If a failed install left these PVCs, first run ${deletion(spec, misplaced)}`,
     ),
     notes: about(
       others,
       (named) =>
-        `the members start on the existing ${named}. If a failed install has left these claims, and you need nothing on them, first run ${deletion(spec, others)}`,
+        `the members start on the existing ${named}. If a failed install left these PVCs, and you need nothing on them, first run ${deletion(spec, others)}`,
     ),
   };
 }
@@ -69,8 +69,8 @@ export async function leftVolumeAdvice(cluster: KubeCluster): Promise<string[]> 
   if (left.length === 0) return [];
   const pods = left.map(({ ordinal }) => memberName(spec, ordinal));
   const origin = left.some(({ claim }) => isForeign(claim, spec))
-    ? "Somebody else has made the claims, and may have data on them. To keep them, choose another etcd:name"
-    : "The claims are older than this cluster, and may be left from an install with other settings";
+    ? "Somebody else created the PVCs, and may have data on them. To keep them, choose another etcd:name"
+    : "The PVCs are older than this cluster, and may be left over from an install with other settings";
   return [
     `${origin}. If you need nothing on them, run \`kubectl -n ${spec.namespace} delete pvc ${namesOf(left).join(" ")} --wait=false && kubectl -n ${spec.namespace} delete pod ${pods.join(" ")}\``,
   ];

@@ -140,14 +140,14 @@ function servedProblem(key: string, spec: EtcdSpec, claims: MemberClaim[]): Code
     `pvc ${[...namesOf(claims), ...recoveryClaimNames(spec)].join(" ")} --ignore-not-found`,
     `configmap ${bootstrapName(spec)}`,
   ].map((objects) => `\`kubectl -n ${namespace} delete ${objects}\``);
-  const rule = `this change needs new volumes, but ${memberName(spec, 0)} may have served the restored data, and clients may have written to it, or its volume has come with other data`;
-  const fix = `If you need no such writes, and the snapshot still exists, run ${commands.join(", ")}, and then the update again, which restores it anew. Otherwise save a snapshot of that member first (etcdctl snapshot save)`;
+  const rule = `this change needs new volumes, but ${memberName(spec, 0)} may have served the restored data, and clients may have written to it, or its volume already had other data`;
+  const fix = `If you need no such writes, and the snapshot still exists, run ${commands.join(", ")}, and then the update again, which restores it again. Otherwise save a snapshot of that member first (etcdctl snapshot save)`;
   return codedProblem("ETCD_OLD_VOLUMES_FOUND", key, undefined, rule, fix);
 }
 
 function joinedProblem(key: string, spec: EtcdSpec, claims: MemberClaim[]): CodedProblem {
   const names = claims.length > 0 ? namesOf(claims) : [claimName(spec, 0)];
-  const rule = `this change needs new members, and nothing proves that StatefulSet ${spec.migrate!.statefulSet} can do without the present ones`;
-  const fix = `If its members do not answer, bring them back. Otherwise give the migration up with \`pulumi destroy\`, which takes the new members out safely (docs/migrate.md), run \`kubectl -n ${spec.namespace} delete pvc ${names.join(" ")} --ignore-not-found\`, and then the update again`;
+  const rule = `this change needs new members, and nothing proves that StatefulSet ${spec.migrate!.statefulSet} can run without the current ones`;
+  const fix = `If its members do not answer, bring them back. Otherwise abort the migration with \`pulumi destroy\`, which safely removes the new members (docs/migrate.md), run \`kubectl -n ${spec.namespace} delete pvc ${names.join(" ")} --ignore-not-found\`, and then the update again`;
   return codedProblem("ETCD_MIGRATION_BLOCKED", key, undefined, rule, fix);
 }

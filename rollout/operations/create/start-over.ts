@@ -39,7 +39,7 @@ async function stop({ cluster, workload, discarded, seed }: Attempt): Promise<vo
   if (!seed) await awaitDeletion({ reason: "never-written", cluster, claims });
   const reason = seed?.learner ? "learner" : "never-formed";
   if (workload) await awaitStop(cluster, "the members to stop", { reason, ...scaling(workload, 0, SCALE_MANAGER) });
-  await cluster.wait("ETCD_DELETION_BLOCKED", "the pods and claims of the failed attempt to be gone", async () => {
+  await cluster.wait("ETCD_DELETION_BLOCKED", "the pods and PVCs of the failed attempt to be gone", async () => {
     const pods = workload ? (await cluster.allPods()).map(({ name }) => name) : [];
     if (pods.length > 0) return `the pods ${pods.join(", ")} are still there`;
     // The controller immediately recreates the PVC of an unscheduled pod. Delete that PVC too, unless it is already
@@ -92,7 +92,7 @@ export async function deleteReplaced({ spec }: Cluster, attempt: Attempt): Promi
 }
 
 async function deleteWorkload({ cluster, workload }: Attempt): Promise<void> {
-  await cluster.wait("ETCD_DELETION_BLOCKED", `the former ${workload!.kind} to be gone`, async () => {
+  await cluster.wait("ETCD_DELETION_BLOCKED", `the old ${workload!.kind} to be gone`, async () => {
     if (!(await cluster.workload())) return { done: undefined };
     return (await tryStop(cluster, { reason: "never-formed", deleted: workload! })) ?? "it is still there";
   });

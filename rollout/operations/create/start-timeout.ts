@@ -30,13 +30,13 @@ async function causeOf(cluster: KubeCluster, timeout: string): Promise<string | 
     (failing.length > 0 && new CannotStart(cluster, failing).message) ||
     (pods.every(({ running, ready }) => running && !ready) && (await withoutPeers(cluster, pods)));
   return cause
-    ? `${cause}\nThen run pulumi up again. If the cause passes by itself, a longer etcd:rollout.stepTimeout waits for that`
+    ? `${cause}\nThen run pulumi up again. If the cause is temporary, raise etcd:rollout.stepTimeout to wait it out`
     : undefined;
 }
 
 function withoutPods({ spec: { workload } }: KubeCluster): string {
   return workload.kind === "PetSet"
-    ? "Unless Kubernetes refuses the pods, start KubeDB's controller of PetSets, or set etcd:workload to StatefulSet"
+    ? "Unless Kubernetes refuses the pods, start KubeDB's PetSet controller, or set etcd:workload to StatefulSet"
     : "Correct etcd:pod or etcd:resources, or whatever refuses the pods";
 }
 
@@ -60,8 +60,8 @@ async function withoutPeers(cluster: KubeCluster, pods: LivePod[]): Promise<stri
   if (denied) return denied;
   const members = pods.map(({ name }) => name);
   return [
-    `${members.join(", ")} run, but do not reach each other under DNS names such as ${memberHost(spec, 0)}`,
-    `Set etcd:clusterDomain to the domain of Kubernetes, which usually is cluster.local. If it is right, check DNS${spec.tls ? ", the peer certificate" : ""} and what filters port ${PEER_PORT}; \`kubectl -n ${spec.namespace} logs ${members[0]} -c etcd\` shows what etcd sees`,
+    `${members.join(", ")} are running, but cannot reach each other at DNS names such as ${memberHost(spec, 0)}`,
+    `Set etcd:clusterDomain to the Kubernetes cluster domain, usually cluster.local. If it is right, check DNS${spec.tls ? ", the peer certificate" : ""} and what filters port ${PEER_PORT}; \`kubectl -n ${spec.namespace} logs ${members[0]} -c etcd\` shows what etcd sees`,
     ...(await leftVolumeAdvice(cluster)),
   ].join("\n");
 }

@@ -135,7 +135,7 @@ export class Defragmentation {
       const now = (await readStorage(this.cluster, pods)).map(({ sizeInUse }) => sizeInUse);
       const isDone = now.length === before.length && now.every((size, index) => size >= before[index]!);
       before = now;
-      return isDone ? { done: undefined } : "a member still frees space in its database";
+      return isDone ? { done: undefined } : "a member is still freeing space in its database";
     };
     await this.cluster.wait("ETCD_NO_ANSWER", "every member to compact its history", look, {
       intervalMs: 500,
@@ -151,13 +151,14 @@ export class Defragmentation {
     const answer = async () => {
       await this.renewLease();
       // etcd 3.5 reports its size even during a defragmentation.
-      if (failure && (await this.cluster.publicStatus(pod)).activity === "defragmenting") return "it still defragments";
+      if (failure && (await this.cluster.publicStatus(pod)).activity === "defragmenting")
+        return "it is still defragmenting";
       return { done: await this.cluster.storage(pod) };
     };
     const { clock } = this.cluster.ports;
     const startedAt = clock.monotonic();
     const call = this.cluster.ports.etcd.defragment(await this.cluster.address(pod), this.deadlineMs);
-    const failure = await untilAnswered(this.cluster, call, `${member} defragments its database`).then(
+    const failure = await untilAnswered(this.cluster, call, `${member} is defragmenting its database`).then(
       () => undefined,
       (error) => expected(error, ...ANY_FAILURE),
     );
@@ -185,7 +186,7 @@ export class Defragmentation {
     if (full) {
       throw new FatalError(
         "ETCD_DATABASE_FULL",
-        `${full.name}: its database needs ${bytes(full.sizeInUse)} even after a defragmentation, and the quota is ${bytes(full.quota!)}, so the alarm NOSPACE stays. Delete keys and set etcd:maintenance.defragment to another value, or raise etcd:settings.quota`,
+        `${full.name}: its database needs ${bytes(full.sizeInUse)} even after a defragmentation, and the quota is ${bytes(full.quota!)}, so the NOSPACE alarm stays. Delete keys and set etcd:maintenance.defragment to another value, or raise etcd:settings.quota`,
       );
     }
     await this.cluster.askAny(pods, (address) => etcd.disarm(address, NO_SPACE, CALL_DEADLINE_MS));

@@ -22,7 +22,7 @@ export const disarm: Operation<true> = {
     const { cluster, pods } = (await planning.live()).observation;
     const full = (await readStorage(cluster, pods)).find(({ size }) => size >= quotaOf(spec));
     if (!full) return [];
-    const rule = `does not end the alarm ${NO_SPACE}, because the database of ${full.name} has ${bytes(full.size)}`;
+    const rule = `does not clear the ${NO_SPACE} alarm, because the database of ${full.name} has ${bytes(full.size)}`;
     const fix = "Raise it further, or also set etcd:maintenance.defragment to a new value";
     return [codedProblem("ETCD_DATABASE_FULL", "settings.quota", spec.settings?.quota, rule, fix)];
   },

@@ -19,7 +19,7 @@ export async function whyNoDiskSpace(
 ): Promise<string | undefined> {
   const shortage = skips(cluster.spec, "diskSpace") ? undefined : await shortageOf(cluster, pod, storage, grownTo);
   if (!shortage) return undefined;
-  const skip = ". If the volume has more room than its claim says, add `diskSpace` to etcd:rollout.skipChecks";
+  const skip = ". If the volume is larger than its PVC says, add `diskSpace` to etcd:rollout.skipChecks";
   return `${shortage.text}. To defragment it, ${shortage.fix}${cluster.spec.hosts ? "" : skip}`;
 }
 
@@ -35,6 +35,6 @@ export function diskFull({ spec: { hosts } }: Cluster, member: string): FatalErr
     : "Raise etcd:storage.size now";
   return new FatalError(
     "ETCD_VOLUME_UNAVAILABLE",
-    `${member} ran out of disk space while it was defragmented. It has its data, but the partial copy fills its disk. ${fix} (docs/production.md#disk-space)`,
+    `${member} ran out of disk space during defragmentation. It has its data, but the partial copy fills its disk. ${fix} (docs/production.md#disk-space)`,
   );
 }

@@ -16,7 +16,7 @@ export async function probeWarnings(observation: Observation): Promise<string[]>
   const largest = Math.max(0, ...(await readStorage(cluster, pods)).map(({ sizeInUse }) => sizeInUse));
   if (largest < LARGE) return [];
   return [
-    `the liveness probe kills a member whose defragmentation takes more than 2 minutes, as ${bytes(largest)} can on a slow disk. To prevent that, set etcd:pod.liveness: process in an update before this one`,
+    `the liveness probe kills a member whose defragmentation takes more than 2 minutes, as ${bytes(largest)} can on a slow disk. To prevent that, set etcd:pod.liveness: process in a separate update first`,
   ];
 }
 

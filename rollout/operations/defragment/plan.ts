@@ -80,6 +80,6 @@ export function maintenanceState(
 }
 
 function holdNote(voters: number): string {
-  const what = "a member holds the requests of its clients while it is defragmented (measured: 5.9 s for 1.2 GB)";
-  return needsEveryVoter(voters) ? `${what}: reads and writes pause` : `${what}; the other members answer meanwhile`;
+  const what = "a member blocks client requests during defragmentation (measured: 5.9 s for 1.2 GB)";
+  return needsEveryVoter(voters) ? `${what}: reads and writes pause` : `${what}; the other members keep serving`;
 }

@@ -33,7 +33,7 @@ export function storageNotes(members: NamedStorage[]): string[] {
   if (full) {
     const { name, size, sizeInUse, quota } = full;
     return [
-      `${name}: the database has ${bytes(size)} of its quota of ${bytes(quota!)}, and needs ${bytes(sizeInUse)} of that. At the quota, etcd accepts no more writes. To free space, ${DEFRAGMENT}; or set a larger etcd:settings.quota`,
+      `${name}: the database uses ${bytes(size)} of its quota of ${bytes(quota!)}, and needs ${bytes(sizeInUse)} of that. At the quota, etcd accepts no more writes. To free space, ${DEFRAGMENT}; or set a larger etcd:settings.quota`,
     ];
   }
   const free = ({ size, sizeInUse }: MemberStorage) => size - sizeInUse;

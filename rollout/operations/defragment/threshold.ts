@@ -65,7 +65,7 @@ async function shortageWarning(
     storage,
     spec.storage.size,
   );
-  return why && `etcd:maintenance.defragmentAbove leaves out ${storage.name}: ${why}`;
+  return why && `etcd:maintenance.defragmentAbove skips ${storage.name}: ${why}`;
 }
 
 function fits(size: number, { quota = Number.POSITIVE_INFINITY }: NamedStorage): boolean {

@@ -102,7 +102,7 @@ export async function growVolumes(
 function whyUngrown(claim: Pvc | undefined, size: string): string | undefined {
   const { spec, status } = claim ?? {};
   const asked = spec?.resources?.requests?.storage;
-  if (isLess(asked, size)) return `it asks for ${asked}`;
+  if (isLess(asked, size)) return `it requests ${asked}`;
   const has = status?.capacity?.storage;
   const conditions = (status?.conditions ?? []).filter((condition) => condition.status === "True");
   if (!isLess(has, size) || conditions.some(({ type }) => type === "FileSystemResizePending")) return undefined;
@@ -126,7 +126,7 @@ function infeasible(name: string, size: string, why: string): FatalError {
   const rule = `the storage system refuses to grow PersistentVolumeClaim ${name} to this size: ${why}`;
   return new FatalError(
     "ETCD_VOLUME_UNAVAILABLE",
-    describeProblem(problem("storage.size", size, rule, "Write a smaller size, or the previous one")),
+    describeProblem(problem("storage.size", size, rule, "Set a smaller size, or the previous one")),
   );
 }
 

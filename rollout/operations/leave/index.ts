@@ -32,7 +32,7 @@ export const leave: HostsOperation<Place[]> = {
     const { cluster, members, pods, leader, silence = "no member answers" } = observation;
     const { inspection, lostMajority } = cluster.platform.words;
     const refusal = (why: string, fix: string): Refusal => {
-      const rule = `members are removed only while those that stay are healthy: ${why}`;
+      const rule = `members are removed only while the remaining ones are healthy: ${why}`;
       return new Refusal([
         codedProblem("ETCD_QUORUM_AT_RISK", "hosts", undefined, rule, `Fix these first (${inspection})${fix}`),
       ]);

@@ -81,7 +81,7 @@ export const removeOld: KubeOperation<true> = {
     yield problem(
       "migrate.removeOld",
       true,
-      "cannot be carried out by applying YAML: members have to be removed from the running cluster",
+      "cannot be done by applying YAML: members have to be removed from the running cluster",
       "Leave it out, and remove the old members by hand (etcdctl member remove)",
     );
   },

@@ -100,7 +100,7 @@ function assumedMembers(pods: LivePod[]): OldMembersState {
 }
 
 function askedLater({ migrate }: EtcdSpec): string {
-  return `the members of StatefulSet ${migrate!.statefulSet} can be asked only with the client certificate, which does not exist yet: the update issues it, and checks whether they fit before it adds any member`;
+  return `the members of StatefulSet ${migrate!.statefulSet} can be queried only with the client certificate, which does not exist yet: the update issues it, and checks that they are compatible before it adds any member`;
 }
 
 /** Notes on the members of the old StatefulSet. */
@@ -133,7 +133,7 @@ async function podProblems(cluster: KubeCluster, pods: LivePod[]): Promise<Coded
   if (down.length === 0 && pods.length > 0) return ownCertificateProblems(cluster, old);
   if (!old) {
     const rule = `there is no StatefulSet ${spec.namespace}/${spec.migrate!.statefulSet}`;
-    return [refusal(spec, rule, "Write the name of the StatefulSet that runs etcd")];
+    return [refusal(spec, rule, "Set it to the name of the StatefulSet that runs etcd")];
   }
   const rule = `all its pods must be ready: ${down.join(", ") || "there is none"}`;
   return [
@@ -242,7 +242,7 @@ function withOtherScheme(spec: EtcdSpec, members: Member[]): Member | undefined 
 function foreignMemberProblems(spec: EtcdSpec, members: Member[], pods: string[]): CodedProblem[] {
   const others = members.filter(({ name }) => !pods.includes(name)).map(({ name, id }) => name || id);
   if (others.length === 0) return [];
-  const rule = `all members of its etcd must be its pods, but ${others.join(", ")} ${others.length === 1 ? "is" : "are"} not`;
+  const rule = `all its etcd members must be its pods, but ${others.join(", ")} ${others.length === 1 ? "is" : "are"} not`;
   return [refusal(spec, rule, "Remove these members first (etcdctl member remove)")];
 }
 

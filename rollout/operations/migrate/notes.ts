@@ -46,6 +46,6 @@ export function chartWarnings({ annotations, object }: LiveWorkload): string[] {
   const objects = selector.length > 1 ? `${KINDS} -l ${selector.join(",")}` : `statefulset ${name}`;
   const keep = `StatefulSet ${name} belongs to a Helm release. An upgrade that turns its chart off deletes it, and the cluster can lose its quorum. Before you move clients: \`kubectl -n ${namespace} annotate --overwrite ${objects} ${KEEP}=keep\``;
   const [, major = 0] = /^etcd-(\d+)\./.exec(labels["helm.sh/chart"] ?? "") ?? [];
-  const hook = `if StatefulSet ${name} is of Bitnami's chart, every \`helm upgrade\` removes the new members from the cluster. Until the old ones have left, give each upgrade --set preUpgradeJob.enabled=false (of a subchart: etcd.preUpgradeJob.enabled), and suspend GitOps for that release`;
+  const hook = `if StatefulSet ${name} is from Bitnami's chart, every \`helm upgrade\` removes the new members from the cluster. Until the old ones have left, give each upgrade --set preUpgradeJob.enabled=false (for a subchart: etcd.preUpgradeJob.enabled), and suspend GitOps for that release`;
   return [...(annotations[KEEP] === "keep" ? [] : [keep]), ...(Number(major) >= FIRST_WITH_HOOK ? [hook] : [])];
 }

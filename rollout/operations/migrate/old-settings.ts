@@ -55,7 +55,7 @@ async function quota(spec: EtcdSpec, flag: Flag): Promise<Lack | undefined> {
   if (!(theirs > quotaOf(spec))) return undefined;
   const isLimited = Number.isFinite(theirs);
   return {
-    note: `have ${isLimited ? `a quota of ${bytes(theirs)}` : "no quota"}, and the new ones ${bytes(quotaOf(spec))}: the smaller one counts for all. To keep theirs, set etcd:settings.quota`,
+    note: `have ${isLimited ? `a quota of ${bytes(theirs)}` : "no quota"}, and the new ones ${bytes(quotaOf(spec))}: the smaller one applies to all. To keep theirs, set etcd:settings.quota`,
     keys: isLimited ? { "settings.quota": quantity(theirs) } : {},
   };
 }

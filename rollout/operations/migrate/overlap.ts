@@ -50,7 +50,7 @@ export function overlapsOf(spec: EtcdSpec, old: KubeObject, selecting: KubeObjec
   const harms = [
     byName.length > 0 && `${namesOf(byName)} would also select the new pods`,
     oldPods.some((pod) => selects({ matchLabels: memberSelector(spec) }, pod)) &&
-      "the new Services and the new budget would also select the old pods",
+      "the new Services and the new PodDisruptionBudget would also select the old pods",
     instances.includes(spec.name) &&
       `deleting the old objects by their label ${INSTANCE}=${spec.name} would also delete the new pods and PersistentVolumeClaims`,
   ].filter((harm) => harm);
@@ -58,7 +58,7 @@ export function overlapsOf(spec: EtcdSpec, old: KubeObject, selecting: KubeObjec
     code: "ETCD_MIGRATION_BLOCKED",
     path: "etcd:name",
     value: spec.name,
-    rule: `must tell the new cluster from StatefulSet ${old.metadata.name}, but ${harms.join(", and ")}`,
+    rule: `must distinguish the new cluster from StatefulSet ${old.metadata.name}, but ${harms.join(", and ")}`,
     fix: `Choose another name, such as ${other}`,
   };
   return [...(harms.length > 0 ? [named] : []), ...(always.length > 0 ? [tooWide(spec, always, oldPods[0]!)] : [])];

@@ -89,11 +89,11 @@ export class Withdrawal implements StepwiseChange<Observed, WithdrawalStep> {
     const down = old.filter(({ status }) => !status).map(({ name }) => name);
     if (down.length > 0) return `no answer from ${down.join(", ")}`;
     const leader = leaderOf(members);
-    if (!leader) return "no member leads";
+    if (!leader) return "there is no leader";
     for (const { name } of old) {
       const status = await this.cluster.status(pods.find((pod) => pod.name === name)!);
       const alarm = status.alarms.find((each) => each.name !== NO_SPACE);
-      const error = alarm ? `the alarm ${alarm.name}` : status.errors[0];
+      const error = alarm ? `the ${alarm.name} alarm` : status.errors[0];
       if (error) return `${name} reports ${error}`;
       if (status.leader !== leader.id || status.appliedIndex < leader.status!.raftIndex)
         return `${name} is behind the leader`;
@@ -152,8 +152,8 @@ export class Withdrawal implements StepwiseChange<Observed, WithdrawalStep> {
 function abortMessage({ migrate }: EtcdSpec, old: Participant[]): string {
   const names = old.map(({ name }) => name).sort();
   const isFull = old.some(({ status }) => status?.alarms.some(({ name }) => name === NO_SPACE));
-  const alarm = isFull ? `. The alarm ${NO_SPACE} is still raised (etcdctl alarm disarm)` : "";
-  return `the migration is given up: StatefulSet ${migrate!.statefulSet} has the data, and all clients must use it. Its members are now: ${names.join(", ")}${alarm}`;
+  const alarm = isFull ? `. The ${NO_SPACE} alarm is still raised (etcdctl alarm disarm)` : "";
+  return `the migration is aborted: StatefulSet ${migrate!.statefulSet} has the data, and all clients must use it. Its members are now: ${names.join(", ")}${alarm}`;
 }
 
 export function onlyCopy(spec: EtcdSpec): FatalError {

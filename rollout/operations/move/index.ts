@@ -63,7 +63,7 @@ export const mentionSparedClaims: Check = kubeCheck(async (planning) => {
   if (spared.length === 0) return {};
   return {
     warnings: [
-      `the update keeps PersistentVolumeClaim ${namesOf(spared).join(", ")}, which this cluster has not made, although etcd:storage.class names another StorageClass. To move a member, and delete its claim with all that is stored there, name it in etcd:rollout.replace`,
+      `the update keeps PersistentVolumeClaim ${namesOf(spared).join(", ")}, which this cluster did not create, although etcd:storage.class names another StorageClass. To move a member, and delete its PVC with all the data on it, name it in etcd:rollout.replace`,
     ],
   };
 });
@@ -84,5 +84,5 @@ async function dueMoves(
 }
 
 function movesNote(members: string[]): string {
-  return `${members.join(", ")}: one after the other copies the data of the others to a new volume, and its previous volume is deleted. Meanwhile the cluster survives one failure less`;
+  return `${members.join(", ")}: one at a time, each copies the data to a new volume, and its old volume is deleted. Meanwhile the cluster tolerates one failure fewer`;
 }

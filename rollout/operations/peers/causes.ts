@@ -11,7 +11,7 @@ export async function whyUnreachable(cluster: Cluster, failed: Dial[]): Promise<
   );
   const names = [...new Set(sorted.map(({ to }) => to.pod.name))].join(" and ");
   const [cause, fix] = await causeOf(cluster, sorted[0]!);
-  const rule = `${cause}. The cluster is healthy, and dials ${names} by the name of the pod`;
+  const rule = `${cause}. The cluster is healthy, and dials ${names} by pod name`;
   return describeProblem(problem("service.stablePeers", true, rule, `${fix}, or remove the key`));
 }
 

@@ -38,7 +38,7 @@ export async function registerServices(cluster: Cluster): Promise<void> {
     for (const voter of unreached) await trial.set(voter, withoutPeerService);
     throw new FatalError("ETCD_PEER_SERVICE_UNREACHABLE", await whyUnreachable(cluster, failed));
   };
-  while (!(await cluster.wait("ETCD_QUORUM_AT_RISK", "the members to try each other's Services", next)));
+  while (!(await cluster.wait("ETCD_QUORUM_AT_RISK", "the members to test each other's Services", next)));
 }
 
 class Trial {

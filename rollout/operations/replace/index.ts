@@ -40,7 +40,7 @@ export const replace: Operation<{ asked: string | undefined }> = {
     yield problem(
       "rollout.replace",
       rollout.replace,
-      "cannot be carried out by applying YAML: a member is replaced through etcd itself",
+      "cannot be done by applying YAML: a member is replaced through etcd itself",
       "Leave it out, and replace the member by hand, as docs/recovery.md says (Replace a member by hand)",
     );
   },

@@ -64,7 +64,7 @@ export function membershipProblem(observation: Observation, replacement: Replace
     const other =
       replacement.reason === undefined
         ? ". To restore a snapshot, set etcd:backup.restore.snapshot instead"
-        : ", or set etcd:replicas to 3 in an update of its own first";
+        : ", or set etcd:replicas to 3 in a separate update first";
     return problem("ETCD_MEMBERSHIP_BLOCKED", observation, replacement, rule, `${leave(replacement)}${other}`);
   }
   const floor = promotionFloor(spec.version);
@@ -122,7 +122,7 @@ function othersDown(observation: Observation, named: string): RuleAndFix | undef
   return {
     rule: others.map(({ name }) => `${name}: is not ready`).join("; "),
     fix: isDown(named)
-      ? `Fix ${names} first. If the data there is lost too, run ${commands}, and then replace one member after the other`
+      ? `Fix ${names} first. If the data there is lost too, run ${commands}, and then replace the members one at a time`
       : `${named} is healthy: if you mean the broken member, name ${others[0]!.name} instead`,
   };
 }

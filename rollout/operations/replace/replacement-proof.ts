@@ -64,7 +64,7 @@ async function giveUp(cluster: KubeCluster, replacement: Replacement, failure: s
   await recordReplacement(cluster, { replacing: { ...replacement, proof: "dropped" } });
   const rule = `${withoutToken(token)} keeps its volume, because a new one did not work: ${failure}`;
   const fix =
-    "If the members' user may not write there, correct etcd:pod in an update of its own. Check the StorageClass, and that nodes and quotas have room for one more volume and a small pod";
+    "If the members' user may not write there, correct etcd:pod in a separate update. Check the StorageClass, and that nodes and quotas allow one more volume and a small pod";
   const request: Request = { kind: "replace", value: token };
   const ledger =
     reason === undefined && (await changeLedger(cluster, (all) => withEntry(all, { ...request, declined: rule })));

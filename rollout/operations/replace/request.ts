@@ -32,7 +32,7 @@ function caseOf(asking: Asking): Case {
 }
 
 function declined(rule: string): Case {
-  const problem = async () => ({ rule, fix: "See afterwards whether the member still needs it" });
+  const problem = async () => ({ rule, fix: "Check afterwards whether the member still needs it" });
   return { isBegun: false, isCalledFor: false, problem };
 }
 
@@ -56,7 +56,7 @@ function wrongMember({ request, observation, review }: Asking, meant: string, ru
       isWrongMember: true,
     };
   return {
-    rule: `the alarm CORRUPT is raised for ${meant}, not for ${named}`,
+    rule: `the CORRUPT alarm is raised for ${meant}, not for ${named}`,
     fix: `To replace the damaged member, name ${value} in etcd:rollout.replace`,
     isWrongMember: true,
   };

@@ -23,11 +23,11 @@ export class VolumeProbe {
   async warnings(): Promise<string[]> {
     const { cluster } = this;
     const { className, isStatic, retains } = await readSupply(cluster, this.workload, this.storage);
-    if (!(await mayProbe(cluster))) return [unproven("run Jobs on PersistentVolumeClaims of their own")];
+    if (!(await mayProbe(cluster))) return [unproven("run Jobs on dedicated PersistentVolumeClaims")];
     if (isStatic) return (await may(cluster, LIST_VOLUMES)) ? [] : [unproven("list PersistentVolumes")];
     return retains
       ? [
-          `StorageClass ${className} retains volumes: afterwards, delete the released PersistentVolumes of the claim ${this.name}`,
+          `StorageClass ${className} retains volumes: afterwards, delete the released PersistentVolumes of PVC ${this.name}`,
         ]
       : [];
   }

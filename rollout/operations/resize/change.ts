@@ -149,7 +149,7 @@ export class SizeChange implements StepwiseChange<Observed, SizeStep> {
     const pod = look.pods.find((each) => each.ordinal === ordinal);
     if (pod && pod.annotations[TEMPLATE_HASH] !== look.workload.templateAnnotations[TEMPLATE_HASH]) {
       const problem = !pod.terminating && (await tryStop(this.cluster, { reason: "learner", pod }));
-      return problem || "it restarts with the present settings";
+      return problem || "it restarts with the current settings";
     }
     // From here on, the new member depends on its data like any other member.
     if (this.marked !== ordinal) {
@@ -198,7 +198,7 @@ export class SizeChange implements StepwiseChange<Observed, SizeStep> {
     if (templateHash(live.object) !== hash)
       throw new FatalError(
         "ETCD_CHANGED_EXTERNALLY",
-        `${live.kind} ${spec.name} has another template than the members: somebody else has changed it; run the update again`,
+        `${live.kind} ${spec.name} has a different template from the members: somebody else has changed it; run the update again`,
       );
     return manifest;
   }

@@ -47,7 +47,7 @@ function withNewMembers(observation: KubeObservation): KubeObservation {
 }
 
 export const TWO_MEMBERS =
-  "for some seconds the cluster has two members: if one of them fails then, writes pause until it is back";
+  "for a few seconds the cluster has two members: if one of them fails then, writes pause until it is back";
 
 function notesFor(from: number, to: number): string[] {
   const passesTwo = Math.min(from, to) === 1 && Math.max(from, to) > 2;

@@ -12,7 +12,7 @@ export async function makeFit(cluster: Cluster, trial: Trial): Promise<string[]>
   const { address } = trial;
   const alarms = await cluster.retry("the alarms in the data", () => ports.etcd.alarms(address, CALL_DEADLINE_MS));
   for (const alarm of alarms)
-    await cluster.retry(`the alarm ${alarm} to end`, () => ports.etcd.disarm(address, alarm, CALL_DEADLINE_MS));
+    await cluster.retry(`the ${alarm} alarm to clear`, () => ports.etcd.disarm(address, alarm, CALL_DEADLINE_MS));
   const [quota, volume] = [quotaOf(spec), quantityValue(spec.storage.size) || Number.POSITIVE_INFINITY];
   const limit = FULL * Math.min(quota, volume);
   const found = await storageOf(cluster, trial);

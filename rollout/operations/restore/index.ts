@@ -68,7 +68,7 @@ export const restore: Operation<{ asked: string | undefined }> = {
     if (!isRestore(from, to)) return;
     const source = dataSource(to)!;
     const rule =
-      "cannot be carried out by applying YAML: the members have to be stopped, and their volumes deleted, in between";
+      "cannot be done by applying YAML: the members have to be stopped, and their volumes deleted, in between";
     if (isSnapshot(source)) {
       const fix = "Leave it out, and restore the snapshot as docs/backups.md says (Restore with GitOps)";
       yield problem("backup.restore.snapshot", source, rule, fix);

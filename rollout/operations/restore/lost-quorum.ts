@@ -37,7 +37,7 @@ export async function lostDataCause(observation: Observation): Promise<string | 
 export function refuseUsedRecovery(observation: Observation, request: Request, ledger: Ledger): void {
   const found = lostQuorum(observation, ledger);
   if (!found) return;
-  const rule = `the cluster has no quorum, because the data of ${found.lost} is gone, but this value was used or declined before, and each value counts once`;
+  const rule = `the cluster has no quorum, because the data of ${found.lost} is gone, but this value was used or declined before, and each value works only once`;
   const advice = found.values ? `Write ${found.values} instead` : "Leave it out, and restore a snapshot";
   const { volume, lostMajority } = observation.cluster.platform.words;
   throw new Refusal([

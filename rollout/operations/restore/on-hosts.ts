@@ -193,6 +193,6 @@ async function startHostTrial(cluster: HostsCluster, { from, into = SCRATCH }: T
     const trial = await meetTrial(cluster, ports.snapshots.trialPod(host), client).catch(tolerate("no-answer"));
     return trial ? { done: { ...trial, host } } : NOT_STARTED;
   };
-  const work = async () => ({ doing: "the test restore reads its database", longestMs: timeFor(mostData(spec)) });
+  const work = async () => ({ doing: "the test restore is reading its database", longestMs: timeFor(mostData(spec)) });
   return cluster.wait("ETCD_RESTORE_FAILED", "the test restore", look, { work });
 }

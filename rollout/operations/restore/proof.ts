@@ -55,7 +55,7 @@ export class Proof {
         image: programOf(cluster.spec),
         host: trial.host,
       };
-      return { staged, changes: [...alarms.map((alarm) => `ended its alarm ${alarm}`), ...users] };
+      return { staged, changes: [...alarms.map((alarm) => `disarmed its ${alarm} alarm`), ...users] };
     }).catch((error: Error) => {
       if (!(error instanceof UnusableData) || !this.named) throw error;
       throw this.failure(error.message, `Name another member. ${this.site.givingUp(cluster, this.named)}`);
@@ -141,7 +141,7 @@ export class Proof {
   private newer({ name }: Survivor): FatalError {
     const member = withoutToken(this.goal);
     if (name === member)
-      return this.failure(`${name} has got writes since its data was copied`, "Run the update again");
+      return this.failure(`${name} has received writes since its data was copied`, "Run the update again");
     return this.failure(`${name} has newer data than ${member}`, insteadOf(name, this.ledger));
   }
 

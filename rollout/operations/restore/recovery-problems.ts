@@ -42,7 +42,7 @@ export function sourceProblem(token: string, survivors: Survivor[], ledger: Ledg
     return undefined;
   const rule = own.publicStatus
     ? `${best.name} has newer data than ${member}`
-    : `must name the member whose data is kept, but ${member} does not run, while ${best.name} runs and has data`;
+    : `must name the member whose data is kept, but ${member} is not running, while ${best.name} is running and has data`;
   return { rule, fix: other };
 }
 

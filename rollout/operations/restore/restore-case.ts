@@ -44,7 +44,7 @@ async function whyNoSnapshot(
   if ((workload?.replicas === 0 || spec.hosts) && (await membersWithVolumes(cluster)) === 0) return undefined;
   if (!members && !spec.backup?.restore?.discard) {
     return {
-      rule: `the present data cannot be saved before it is replaced: ${silence}`,
+      rule: `the current data cannot be saved before it is replaced: ${silence}`,
       fix: `Fix the members first (${recovery}). If you do not need their data any more, set etcd:backup.restore.discard to true`,
     };
   }
@@ -56,7 +56,7 @@ async function whyNoSnapshot(
   const stranger = members?.find((member) => !member.isLearner && ordinalOf(spec, member) === undefined);
   if (!stranger) return hasKubernetes(observation) ? volumesInTheWay(observation, spec, replaced) : undefined;
   return {
-    rule: `the voter ${stranger.name || stranger.id} is not a ${pod} of this cluster, and would stay behind with the present data`,
+    rule: `the voter ${stranger.name || stranger.id} is not a ${pod} of this cluster, and would stay behind with the current data`,
     fix: "Remove it from the cluster first",
   };
 }
@@ -92,7 +92,7 @@ export function restoreProblems(state: RestoreState, { backup }: EtcdSpec, ledge
   if (isSafe || members === 0 || backup?.restore?.discard) return [];
   const why =
     phase === undefined || isSnapshot(token) ? "no member answers" : `the recovery from ${token} is not complete`;
-  const rule = `the present data cannot be saved before it is replaced: ${why}`;
+  const rule = `the current data cannot be saved before it is replaced: ${why}`;
   const fix =
     "Leave etcd:backup.restore out, and bring the cluster back first. If you do not need the members' data any more, set it to true";
   return [codedProblem("ETCD_RESTORE_FAILED", "backup.restore.discard", false, rule, fix)];

@@ -28,7 +28,7 @@ export async function firstRestore(cluster: KubeCluster, ledger: Ledger): Promis
   if (!request) return undefined;
   if ((await membersWithVolumes(cluster)) === 0) return { token: request.value, members: 0 };
   if (entryFor(ledger, request)) return undefined;
-  const rule = `the volumes of an earlier cluster are still there (PersistentVolumeClaim ${claims.join(", ")})`;
+  const rule = `the volumes of a previous cluster are still there (PersistentVolumeClaim ${claims.join(", ")})`;
   const fix = `Leave backup.restore out to start with their data, and restore afterwards: that saves it first. If you do not need it any more, delete it: \`kubectl -n ${spec.namespace} delete pvc ${claims.join(" ")}\``;
   throw new Refusal([codedProblem("ETCD_OLD_VOLUMES_FOUND", "backup.restore.snapshot", request.value, rule, fix)]);
 }

@@ -73,11 +73,11 @@ function notesFor({ restore, goal, first, answers, serves }: RestoreState, spec:
   const from = isSnapshot(goal)
     ? `the data of the cluster is replaced by that of ${withoutToken(goal)}`
     : `the cluster continues with the data of ${withoutToken(goal)} alone`;
-  const note = `${from}: from the moment when the members stop, clients fail until ${memberName(spec, first)} serves it`;
+  const note = `${from}: once the members stop, clients fail until ${memberName(spec, first)} serves it`;
   if (goal === saved) return [`${note}; this is the data from before the restore that was not completed`];
   if (phase !== undefined) return [note];
   if (!isSnapshot(goal)) return [`${note}; writes that only other members have are lost`];
-  return [`${note}; ${answers ? "writes after the present data was saved are lost" : "the present data is lost"}`];
+  return [`${note}; ${answers ? "writes after the current data was saved are lost" : "the current data is lost"}`];
 }
 
 /**

@@ -54,7 +54,7 @@ export async function meetTrial({ ports, spec }: Cluster, name: string, { root }
 export function errorOf({ container, cause, reason }: Exit, { version, hosts, storage }: EtcdSpec): FatalError {
   const space = cause === "no-space" && !hosts ? `. The data must fit into etcd:storage.size (${storage.size})` : "";
   if (container === "fetch")
-    return new FatalError("ETCD_RESTORE_FAILED", `${reason}. Check the name and the place of the snapshot${space}`);
+    return new FatalError("ETCD_RESTORE_FAILED", `${reason}. Check the snapshot's name and location${space}`);
   if (cause === "no-space" || cause === "surroundings")
     return new FatalError("ETCD_RESTORE_FAILED", `the test restore has failed: ${reason}${space}`);
   if (container === "etcd") {
@@ -63,7 +63,7 @@ export function errorOf({ container, cause, reason }: Exit, { version, hosts, st
   }
   if (cause === "wrong-checksum") return new UnusableData("the snapshot is damaged: its checksum is wrong");
   if (cause === "no-checksum")
-    return new UnusableData("the file has no checksum: it is cut off, or was not made by `etcdctl snapshot save`");
+    return new UnusableData("the file has no checksum: it is truncated, or was not created by `etcdctl snapshot save`");
   return new UnusableData(`the data is missing or damaged (${reason})`);
 }
 

@@ -82,7 +82,10 @@ export async function awaitJob<T>(
     const job = await readJob(cluster, name);
     const container = job && runningContainer(await ownPods(cluster, job));
     if (container === undefined) return undefined;
-    return { doing: `${what}: the container ${container} runs`, longestMs: timeFor(size ?? (await dataSize(cluster))) };
+    return {
+      doing: `${what}: the ${container} container is running`,
+      longestMs: timeFor(size ?? (await dataSize(cluster))),
+    };
   };
   try {
     return await cluster.wait("ETCD_SNAPSHOT_FAILED", what, look, { work });

@@ -46,7 +46,7 @@ export async function takeSnapshot(observation: Observation, wanted: EtcdSpec): 
 export async function keepData(observation: Observation, wanted: EtcdSpec): Promise<string> {
   const time = new Date(observation.cluster.ports.clock.now()).toISOString().replace(/[-:]|\.\d+/g, "");
   const name = `${wanted.name}-${time}-before-restore.db`;
-  const texts = { what: "saving the present data", consequence: "nothing is restored", advice: "Fix that first" };
+  const texts = { what: "saving the current data", consequence: "nothing is restored", advice: "Fix that first" };
   await saveData(observation, wanted, { id: name, ...texts }, name);
   return name;
 }

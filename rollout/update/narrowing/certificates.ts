@@ -102,10 +102,10 @@ export function serverCauses(
 const UNKNOWN_SERVER: Cause = {
   kind: "certificate/names",
   change: "the server certificate is not known yet",
-  victims: "clients that depend on its names or its type of key",
+  victims: "clients that depend on its names or its key type",
   fix: "keep both",
   hits: cannotTell,
-  onlyIf: "the new server certificate lacks a name of the present one, or has another type of key",
+  onlyIf: "the new server certificate lacks a name of the current one, or has a different key type",
 };
 
 /**

@@ -103,7 +103,7 @@ function serviceCauses({ service: before = {} }: EtcdSpec, spec: EtcdSpec): Caus
       cause(
         "nodePort",
         `the node port becomes ${after.nodePort}`,
-        `clients that use another node port than ${after.nodePort}`,
+        `clients that use a node port other than ${after.nodePort}`,
       ),
     before.type === "LoadBalancer" &&
       after.type === "LoadBalancer" &&
@@ -158,7 +158,7 @@ function policyCauses(before: Peer[] | undefined, after: Peer[] | undefined): Ca
   return [
     {
       kind: "network/policy",
-      change: before ? "the NetworkPolicy admits fewer clients" : "a NetworkPolicy begins to limit port 2379",
+      change: before ? "the NetworkPolicy admits fewer clients" : "a NetworkPolicy starts restricting port 2379",
       victims: "clients that the NetworkPolicy does not select",
       fix: "add them to `etcd:networkPolicy.clients`",
       hits: async (client) =>

@@ -27,7 +27,7 @@ export function protocolCauses({ liveTls, lastTls }: Observation, spec: EtcdSpec
     {
       ...common,
       change: `members stop offering ${lost.join(", ")}`,
-      victims: "clients of TLS 1.2 that have none of the remaining cipher suites",
+      victims: "TLS 1.2 clients that have none of the remaining cipher suites",
       fix: "list these suites in `etcd:tls.cipherSuites` until they have another",
     },
   ];
@@ -59,17 +59,14 @@ export function flagCauses(before: Flags, after: Flags, hasTls: boolean): Cause[
   const allowed = after[names]?.split(",");
   const admitsFewer = allowed && !before[names]?.split(",").every((name) => allowed.includes(name));
   const ofTls = [
-    ...(isSet("tls-max-version", "TLS1.2") ? [cause("tls-max-version", "clients that demand TLS 1.3")] : []),
+    ...(isSet("tls-max-version", "TLS1.2") ? [cause("tls-max-version", "clients that require TLS 1.3")] : []),
     ...(admitsFewer ? [cause(names, "clients whose certificate has no allowed name", hasOtherCertificate)] : []),
     ...(after[revoked] && after[revoked] !== before[revoked]
       ? [cause(revoked, "clients with a revoked certificate")]
       : []),
   ];
   const gateway = "enable-grpc-gateway";
-  return [
-    ...(hasTls ? ofTls : []),
-    ...(isSet(gateway, "false") ? [cause(gateway, "clients of the HTTP gateway")] : []),
-  ];
+  return [...(hasTls ? ofTls : []), ...(isSet(gateway, "false") ? [cause(gateway, "HTTP gateway clients")] : [])];
 }
 
 /** Config validation already checks the cluster's own client certificate. */

@@ -28,7 +28,7 @@ function loginCause(spec: EtcdSpec): Cause {
     secrets.some((name) => passwords.includes(name)) || leaves.some((leaf) => !users || mayHaveUser(leaf, spec));
   return {
     kind: "user/login",
-    change: "etcd begins to demand a user",
+    change: "etcd starts requiring a user",
     victims: "clients that do not sign in",
     fix: "leave `etcd:auth.enabled` out until each has a user in `etcd:auth.users`",
     hits: async (client) => !signsIn(client) && (await isClient(client)),

@@ -89,7 +89,7 @@ function* noticesOf(
 ): Iterable<ConfigProblem> {
   if (!lock) yield problem("lock", source.lock, "was created for a new cluster", "Commit it");
   else if (digestOf(lock.spec) !== digestOf(spec)) {
-    const rule = "has another config, so these objects do not contain your changes";
+    const rule = "has a different config, so these objects do not contain your changes";
     yield problem("lock", source.lock, rule, "Run `npx pulumi-etcd-update`, which changes the running cluster");
   }
   if (isNew && lock?.serial) yield problem("new", true, "has no effect, because the cluster exists", "Remove it");

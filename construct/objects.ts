@@ -47,7 +47,7 @@ export function settledObjects(spec: EtcdSpec, trusted: string | undefined): Cha
 /** Only the running cluster shows whether a CA rotation is paused, and so which Secret the members mount. */
 function refusePause({ tls }: EtcdSpec): void {
   if (!tls?.pauseCAChange) return;
-  const rule = "needs a command that reads from the cluster how far the change has got";
+  const rule = "needs a command that reads the progress of the change from the cluster";
   const fix = "Leave it out, or set it after you have moved to pulumi-etcd-update (docs/gitops.md)";
   throw new ConfigError([problem("tls.pauseCAChange", true, rule, fix)]);
 }

@@ -61,8 +61,8 @@ function renderUnlocked(config: Record<string, unknown>, options: Unlocked): Loc
   if (options.validate !== false) validateKubernetesFields(spec);
   const key = options.isNew ? foreignDataKey(spec) : undefined;
   if (key) {
-    const rule = `cannot be combined with etcd:${key}: only \`pulumi up\` brings the data to the new members`;
-    throw new ConfigError([problem("new", true, rule, "Leave that key out to begin without data")]);
+    const rule = `cannot be combined with etcd:${key}: only \`pulumi up\` copies the data to the new members`;
+    throw new ConfigError([problem("new", true, rule, "Remove that key to start without data")]);
   }
   const misplaced = config.namespace === undefined ? otherNamespace(spec, options.chartNamespace) : [];
   const rendered = renderSettled(spec, trustOf(spec, options.pem), options.isNew);

@@ -14,11 +14,11 @@ import { planRestarts, type Walk } from "./walk";
 import { describeMissing, toYaml, writeYaml } from "./yaml";
 
 const USAGE = `Usage:
-  pulumi-etcd-synth STACK.yaml [--lock FILE] [--new | --stopped] [--ca CA.pem] [-o FOLDER]
+  pulumi-etcd-synth STACK.yaml [--lock FILE] [--new | --stopped] [--ca CA.pem] [-o DIR]
   pulumi-etcd-synth STACK.yaml --restore SNAPSHOT
-  pulumi-etcd-synth --walk FROM.yaml TO.yaml [--ca CA.pem] [--old-ca CA.pem] [-o FOLDER]
+  pulumi-etcd-synth --walk FROM.yaml TO.yaml [--ca CA.pem] [--old-ca CA.pem] [-o DIR]
 
-Writes the Kubernetes objects of a stack config as YAML, to the standard output or into FOLDER.
+Writes the Kubernetes objects of a stack config as YAML, to standard output or into DIR.
 
   --lock     render from this lock file, which pulumi-etcd-update changes. --new creates it
   --new      for a cluster that does not exist yet: its members form it
@@ -26,8 +26,8 @@ Writes the Kubernetes objects of a stack config as YAML, to the standard output 
   --restore  only the pods that write a snapshot to the volumes of stopped members
   --walk     the stages from one config to another, with the steps between them
   --ca       CA certificates that members and clients trust, PEM
-  --old-ca   with --walk: those that they trust now. Default: --ca
-  -o         folder for one file per object; with --walk, for one folder per stage
+  --old-ca   with --walk: the CAs that they currently trust. Default: --ca
+  -o         output directory: one file per object; with --walk, one subdirectory per stage
   --no-validate
              do not check sidecars, affinities and the like against the schema of Kubernetes
 `;
@@ -46,8 +46,8 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   if (values.walk) {
     if (!first || !second || positionals.length > 2) throw new UserError(`--walk needs two stack files\n\n${USAGE}`);
     if (values.lock !== undefined)
-      throw new UserError("--lock does not go with --walk: run pulumi-etcd-update instead");
-    if (values.new) throw new UserError("--new does not go with --walk: a cluster that is changed exists already");
+      throw new UserError("--lock cannot be used with --walk: run pulumi-etcd-update instead");
+    if (values.new) throw new UserError("--new cannot be used with --walk, which changes an existing cluster");
     const to = readStackFile(second);
     const { spec: from, unreadable } = readPreviousStackFile(first, second);
     note(
@@ -80,10 +80,10 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
 
 function assertOneMode(values: Partial<Record<keyof typeof OPTIONS, unknown>>): void {
   const [mode, other] = (["restore", "stopped", "new", "walk"] as const).filter((name) => values[name] !== undefined);
-  if (other && mode !== "new") throw new UserError(`--${mode} does not go with --${other}\n\n${USAGE}`);
+  if (other && mode !== "new") throw new UserError(`--${mode} cannot be used with --${other}\n\n${USAGE}`);
   if (mode === "restore" && values.output !== undefined)
     throw new UserError(
-      "--restore does not go with -o: these objects must not be committed, because pruning them would delete the members' volumes. Apply them directly, as docs/backups.md says (Restore with GitOps)",
+      "--restore cannot be used with -o: these objects must not be committed, because pruning them would delete the members' volumes. Apply them directly, as docs/backups.md says (Restore with GitOps)",
     );
 }
 
@@ -91,7 +91,7 @@ function assertOwnData(spec: EtcdSpec): void {
   const key = foreignDataKey(spec);
   if (key)
     throw new UserError(
-      `--new does not go with etcd:${key}: only \`pulumi up\` brings the data to the new members. Leave the key out to begin without data`,
+      `--new cannot be used with etcd:${key}: only \`pulumi up\` copies the data to the new members. Remove the key to start without data`,
     );
 }
 
@@ -176,7 +176,7 @@ function commented(text: string): string {
 
 function casToAdd(spec: EtcdSpec, trusted: string | undefined): string[] {
   const further = trusted === undefined ? [] : furtherCas(spec);
-  return further.length === 0 ? [] : [`The file of --ca must also have the certificates of ${further.join(", ")}.`];
+  return further.length === 0 ? [] : [`The --ca file must also contain the certificates of ${further.join(", ")}.`];
 }
 
 function knownBugs(spec: EtcdSpec): string[] {

@@ -16,7 +16,7 @@ import type { Walk, WalkStage } from "./walk";
 
 /** The steps of one stage, as Markdown. */
 export function stageText({ folder, before, after }: WalkStage): string {
-  const steps = [...before.map(recordedText), "apply the objects in this folder", ...after.map(recordedText)];
+  const steps = [...before.map(recordedText), "apply the objects in this directory", ...after.map(recordedText)];
   return [`# ${folder}`, "", ...steps.map((step, index) => `${index + 1}. ${step}`), ""].join("\n");
 }
 
@@ -30,7 +30,7 @@ export function walkText({ from, to, stages, notes }: Walk): string {
   );
   return `# Change of ${to.namespace}/${to.name}
 
-Go through the folders in this order. Each has all objects of the cluster, and its steps:
+Go through the directories in this order. Each contains all of the cluster's objects, and the steps for that stage:
 
 ${list.join("\n")}
 ${notes.map((note) => `\nNote: ${note}.\n`).join("")}
@@ -52,7 +52,7 @@ ${from.tls && !to.tls ? `\nAt the end, delete the Secrets of the certificates.\n
 
 function leaderText(spec: EtcdSpec): string {
   return `**The leader is restarted last.** The steps assume that ${memberName(spec, 0)} leads at first. If another member leads,
-exchange the two. The leadership goes to the member that restarted first, and only when the TTL of your DNS has passed since then.
+swap the two. Leadership moves to the member that restarted first, and only when the TTL of your DNS has passed since then.
 Otherwise the others cannot renew leases, and applications lose their locks.`;
 }
 
@@ -111,7 +111,7 @@ function commands(spec: EtcdSpec, from: EtcdSpec): [kind: PlanStep["kind"], step
     [
       "await-certificates",
       "wait until every Certificate is Ready",
-      "its condition `Ready` is true for its present generation, and it has no condition `Issuing`",
+      "its condition `Ready` is true for its current generation, and it has no condition `Issuing`",
     ],
     [
       "restart-application",

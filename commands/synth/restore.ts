@@ -10,7 +10,7 @@ const SNAPSHOT = /^\w[\w.-]*\.db$/;
 export function restoreObjects(spec: EtcdSpec, snapshot: string): KubeObject[] {
   if (!SNAPSHOT.test(snapshot))
     throw new UserError(
-      `--restore ${JSON.stringify(snapshot)}: must be the name of a snapshot, without a folder. Write a name such as ${spec.name}-20260101T030000Z.db`,
+      `--restore ${JSON.stringify(snapshot)}: must be the name of a snapshot, without a directory. Use a name such as ${spec.name}-20260101T030000Z.db`,
     );
   if (!spec.backup)
     throw new UserError("--restore needs etcd:backup, which says where the snapshots are. Add it to the stack file");

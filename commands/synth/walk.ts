@@ -66,7 +66,7 @@ function claimTemplateNotes(from: EtcdSpec, stages: WalkStage[]): string[] {
   const stage = stages.find(({ objects }) => objects.some(differs));
   if (!stage) return [];
   return [
-    `etcd:commonMetadata changes the claim template, which Kubernetes does not allow in an existing ${kind}. Right before you apply ${stage.folder}, run \`kubectl -n ${namespace} delete ${kind.toLowerCase()} ${name} --cascade=orphan\`, which leaves the members running. Change the labels and annotations of the existing PersistentVolumeClaims yourself`,
+    `etcd:commonMetadata changes the volume claim template, which Kubernetes does not allow in an existing ${kind}. Right before you apply ${stage.folder}, run \`kubectl -n ${namespace} delete ${kind.toLowerCase()} ${name} --cascade=orphan\`, which leaves the members running. Change the labels and annotations of the existing PersistentVolumeClaims yourself`,
   ];
 }
 
@@ -79,7 +79,7 @@ function assertCas(from: EtcdSpec, to: EtcdSpec, cas: Cas): void {
       path: "etcd:tls",
       rule: "the steps depend on the CAs that members trust, which the config does not contain",
       fix: issuerChanged
-        ? "Pass the CA of the new issuer with --ca, and that of the present one with --old-ca. If both are the same, pass it twice"
+        ? "Pass the CA of the new issuer with --ca, and the CA of the current issuer with --old-ca. If both are the same, pass it twice"
         : "Pass the issuer's CA with --ca",
     },
   ]);

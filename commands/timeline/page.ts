@@ -13,7 +13,7 @@ const TITLES: Record<Model["operation"], string> = {
   rotate: "Certificates were rotated",
   scale: "The number of members was changed",
   template: "The member template was changed",
-  expand: "The volumes have grown",
+  expand: "The volumes were expanded",
   defragment: "The databases were defragmented",
   replace: "A member was replaced",
   restore: "A snapshot was restored",
@@ -71,7 +71,7 @@ function facts({ members, passes, moves }: Model, writes: Write[] | undefined): 
   const ofWrites = writes ? factsOfWrites(writes) : [];
   if (!longest) return [["Restarts", "none"], ...ofWrites];
   return [
-    ["Restarts", `${restarts.length} in ${count(passes.length, "pass")}`],
+    ["Restarts", `${restarts.length} in ${count(passes.length, "rolling restart")}`],
     ["Longest restart", `${duration(longest.ms)} (${longest.name})`],
     ["Leadership moved", moves.length === 0 ? "never" : count(moves.length, "time")],
     ...ofWrites,

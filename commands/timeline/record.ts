@@ -65,7 +65,7 @@ export function findOperation(text: string, path?: string): Found {
   if (chosen.length === 1) return chosen[0]!;
   const paths = found.map((each) => each.path).join(", ");
   if (path !== undefined && found.length > 0) {
-    throw new UserError(`--operation: no operation is in the output ${path}, but in ${paths}`);
+    throw new UserError(`--operation: the output ${path} has no operation. Use one of: ${paths}`);
   }
   if (found.length > 0) throw new UserError(`there are several operations: choose one with --operation: ${paths}`);
   throw new UserError(

@@ -39,7 +39,7 @@ function read(text: string, file: string): Write[] {
     if (each.trim() === "") return [];
     const parsed = line.safeParse(isJson(each) ? JSON.parse(each) : undefined);
     if (parsed.success) return [parsed.data];
-    throw new UserError(`${file}:${index + 1}: a write must be like {"at": "2026-01-31T12:00:00Z", "ms": 12}`);
+    throw new UserError(`${file}:${index + 1}: a write must look like {"at": "2026-01-31T12:00:00Z", "ms": 12}`);
   });
 }
 

@@ -31,7 +31,7 @@ export async function adopt(
   const [pods, bootstrap] = await Promise.all([cluster.pods(), cluster.platform.members.bootstrap!(spec)]);
   const stages = pods.map(({ annotations }) => stageOf(annotations)?.peer);
   if (stages.includes("bridge"))
-    return refusal("the members are between two stages of --walk", "Finish that walk first");
+    return refusal("the members are between two stages of --walk", "Apply the remaining stages first");
   const registered = await registeredScheme(cluster, pods);
   if (!spec.tls && (registered === "https" || stages.includes("tls")))
     return refusal(

@@ -101,7 +101,7 @@ function sourceOf(values: Values): LockedSource {
   const { stack, app, lock } = values;
   if (stack !== undefined) {
     if (lock === undefined || app !== undefined)
-      throw new UserError("--stack needs --lock, and does not go with --app");
+      throw new UserError("--stack needs --lock, and cannot be used with --app");
     return stackSource(stack, { ...values, lock });
   }
   if (values.ca !== undefined || values["no-validate"])
@@ -119,8 +119,7 @@ function sourceOf(values: Values): LockedSource {
   return source;
 }
 
-const NO_LOCK =
-  "The app has no EtcdCluster with the prop lock. See docs/gitops.md#move-a-running-cluster-to-a-lock-file";
+const NO_LOCK = "The app has no EtcdCluster with a lock prop. See docs/gitops.md#move-a-running-cluster-to-a-lock-file";
 
 function operatorOf(
   { lock, config }: LockedSource,

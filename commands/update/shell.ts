@@ -20,7 +20,7 @@ export class ApplyCommand {
     if (code === 0) return;
     throw new FatalError(
       "ETCD_NOT_APPLIED",
-      `the command of --apply has ended with ${signal ?? `exit code ${code}`}. Remove the cause or revert your config, and run the update again`,
+      `the --apply command ended with ${signal ?? `exit code ${code}`}. Fix the cause or revert your config, and run the update again`,
     );
   }
 
@@ -43,7 +43,7 @@ export function readApp(command = appOfProject()): { sources: LockedSource[]; fa
     });
     const lines = existsSync(file) ? readFileSync(file, "utf8").trim().split("\n") : [];
     const sources = lines.map((line) => JSON.parse(line) as LockedSource);
-    return { sources, ...(status !== 0 && { failure: `\`${command}\` has failed:\n${stdout}${stderr}`.trimEnd() }) };
+    return { sources, ...(status !== 0 && { failure: `\`${command}\` failed:\n${stdout}${stderr}`.trimEnd() }) };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -54,6 +54,6 @@ function appOfProject(): string {
   const app: unknown = parse(text, { logLevel: "silent" })?.app;
   if (typeof app === "string") return app;
   throw new UserError(
-    "This folder has no cdk8s.yaml with the key app. Run the command in your project, or pass --app or --stack",
+    "This directory has no cdk8s.yaml with an app key. Run the command in your project, or pass --app or --stack",
   );
 }

@@ -44,7 +44,7 @@ export async function findStart(
   if (file && id !== undefined && id !== file.id)
     throw new LockFileError(
       source.lock,
-      `belongs to another cluster than the one at ${operator.server}`,
+      `belongs to a different cluster than the one at ${operator.server}`,
       "Check the context of your kubeconfig. If it is right, delete the file and run `npx pulumi-etcd-update --write-lock`",
     );
   const record = stored?.lock.id === id ? stored : undefined;
@@ -68,7 +68,7 @@ const STALE_FIX =
   "Pull the latest commit. If a revert has changed the file, run `npx pulumi-etcd-update --write-lock`, which writes it from the cluster";
 
 function staleText({ serial }: Lock, record: UpdateRecord | undefined): string {
-  if (!record) return "has another pod template than the cluster";
+  if (!record) return "has a different pod template than the cluster";
   return `is out of date: it has serial ${serial}, and the cluster has ${serial === record.lock.serial ? "another file with " : ""}serial ${record.lock.serial}`;
 }
 
@@ -120,7 +120,7 @@ async function fromFile(
   const left = await unapplied(kube, file);
   if (left.length > 0 && isAbandoned(file, record, wantedConfig(source, record.finished).spec)) {
     const lock = { ...record.lock, serial: file.serial + 1, parent: digestOf(record.lock) };
-    const rewrite = "take back the last change of the lock file, which was not applied";
+    const rewrite = "revert the last change to the lock file, which was not applied";
     return {
       lock,
       objects: lock.objects,

@@ -70,7 +70,7 @@ function catchUpLines(start: Start): string[] {
     "Plan: first make the lock file and the cluster agree",
     ...(rewrite ? [`  ${rewrite}`] : []),
     ...(unapplied.length > 0 ? [`  apply ${unapplied.join(", ")}`] : []),
-    ...(isUnfinished(start) ? ["  delete the objects that have left the lock file, if there are any"] : []),
+    ...(isUnfinished(start) ? ["  delete any objects that were removed from the lock file"] : []),
     "  then plan the rest of the update, which may restart members",
   ];
 }

@@ -167,7 +167,7 @@ export function assertTrusted(trusted: EtcdSpec, spec: EtcdSpec, name: string): 
   throw runError(
     withCode(
       "ETCD_PARTIAL_UPDATE",
-      `Certificate ${spec.namespace}/${name}: the members may not trust the CA of this certificate yet. Run the update for the whole stack, without --target or --exclude, or leave out all of the component`,
+      `Certificate ${spec.namespace}/${name}: the members may not trust the CA of this certificate yet. Run the update for the whole stack, without --target or --exclude, or exclude the whole component`,
     ),
   );
 }

@@ -20,7 +20,7 @@ export function readClientOptions(
       path("mountPath"),
       mountPath,
       "must be an absolute path in plain text",
-      "Write a folder such as `/var/run/etcd`",
+      "Use a directory such as `/var/run/etcd`",
     );
   if (typeof plaintext !== "boolean")
     refuse(path("plaintext"), plaintext, "must be a plain boolean", "Write true or false");
@@ -47,7 +47,7 @@ export function assertCertificate(spec: EtcdSpec, application: string): void {
   const others = names.length > 0 ? `, or use one of its names: ${names.join(", ")}` : "";
   const usual = `Add { name: ${JSON.stringify(application)} } to etcd:tls.clients${others}`;
   const given =
-    "With etcd:tls.secrets, mount a certificate of your own and the ConfigMap that the output trustBundleName names";
+    "With etcd:tls.secrets, mount a certificate of your own and the ConfigMap named in the trustBundleName output";
   const fix = !spec.tls ? "Ask for its files only while etcd:tls is set" : spec.tls.secrets ? given : usual;
   refuse(callOf(application), undefined, "the cluster has no certificate for this application", fix);
 }

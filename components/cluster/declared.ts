@@ -21,7 +21,7 @@ export function declareOnce({ name, namespace, createNamespace }: EtcdSpec, prov
   }
   if (createNamespace && known.has(namespace)) {
     throw runError(
-      `etcd:createNamespace = true: another cluster of this program creates the namespace ${namespace}. Give this one the other's output \`namespace\` as its namespace`,
+      `etcd:createNamespace = true: another cluster of this program creates the namespace ${namespace}. Pass that cluster's \`namespace\` output as this cluster's namespace`,
     );
   }
   known.add(`${namespace}/${name}`);

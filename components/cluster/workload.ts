@@ -110,7 +110,7 @@ export function assertRolledOut(rolledOut: EtcdSpec, spec: EtcdSpec): void {
   throw runError(
     withCode(
       "ETCD_PARTIAL_UPDATE",
-      `${spec.workload.kind} ${spec.namespace}/${spec.name}: the members have not been updated to this config. Run the update for the whole stack, without --target or --exclude, or leave out all of the component`,
+      `${spec.workload.kind} ${spec.namespace}/${spec.name}: the members have not been updated to this config. Run the update for the whole stack, without --target or --exclude, or exclude the whole component`,
     ),
   );
 }

@@ -49,7 +49,7 @@ function findCa(cas: string | undefined, key = ""): Found {
   const [signer] = all as [X509Certificate];
   if (!signer.ca)
     throw runError(
-      `caKey: belongs to ${signer.subject.replaceAll("\n", ", ")}, which is no CA. Pass the key of the CA in \`ca\``,
+      `caKey: belongs to ${signer.subject.replaceAll("\n", ", ")}, which is not a CA. Pass the key of the CA in \`ca\``,
     );
   const chain: X509Certificate[] = [];
   for (const each of all)

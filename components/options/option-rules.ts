@@ -18,7 +18,7 @@ function noEffect(fix: string): Rule {
 }
 
 const REPLACES_NOTHING = noEffect("Remove it. For new certificates, change tls.rotate");
-const OF_PROVIDER = noEffect("Set it on a provider, and pass that in the option providers");
+const OF_PROVIDER = noEffect("Set it on a provider, and pass that in the providers option");
 const READS: Rule = {
   verdict: "error",
   rule: "must not be set, because this component cannot be looked up",
@@ -40,7 +40,7 @@ export const OPTION_RULES: Record<keyof Options, Rule> = {
   hooks: WORKS,
   retainOnDelete: {
     verdict: "warning",
-    rule: "every child inherits it, so what an update removes stays, too, such as a previous CA's key or the certificate of a removed client, which is still renewed",
+    rule: "every child inherits it, so resources that an update removes are kept too, such as a previous CA's key or the certificate of a removed client, which is still renewed",
     fix: "Use protect to guard the component, and set retainOnDelete only to take it out of the stack",
   },
   ignoreChanges: noEffect("Remove it, and leave unchanged the arguments that must not change"),
@@ -51,7 +51,7 @@ export const OPTION_RULES: Record<keyof Options, Rule> = {
   hideDiffs: noEffect("Set it on a child with a transformation"),
   customTimeouts: noEffect("Set the cluster's rollout.stepTimeout instead"),
   additionalSecretOutputs: noEffect("Wrap the output in pulumi.secret instead"),
-  import: noEffect("Remove it. To take over a running cluster, use the argument adopt"),
+  import: noEffect("Remove it. To adopt a running cluster, use the adopt argument"),
   version: OF_PROVIDER,
   pluginDownloadURL: OF_PROVIDER,
   envVarMappings: OF_PROVIDER,

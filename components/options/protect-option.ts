@@ -61,7 +61,7 @@ export function protectOf(component: pulumi.Resource, argument: boolean | undefi
   warnOfOption(component, {
     path: "etcd:protect",
     value: false,
-    rule: "has no effect, because the component has the resource option protect",
+    rule: "has no effect, because the component has the protect resource option",
     fix: "To destroy the cluster, set that option to false, too",
   });
   return true;

@@ -14,7 +14,7 @@ export function withTransformWarnings(component: pulumi.Resource, named: Named, 
       warnOfOption(component, {
         path: "option protect",
         value: true,
-        rule: "comes from a transform, so every child inherits it, and Pulumi refuses renewals and a new CA",
+        rule: "comes from a transform, so every child inherits it, and Pulumi refuses renewals and CA rotations",
         fix: "Leave this component and its children out of the transform, and give it the option itself",
       });
     if (!given.retainOnDelete) for (const each of optionWarnings({ retainOnDelete })) warnOfOption(component, each);

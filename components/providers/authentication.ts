@@ -70,7 +70,7 @@ async function checkConfigOnly(
   { spec }: AuthenticationInputs,
 ): Promise<object> {
   const dropped = droppedUsers(olds.spec?.auth, spec.auth);
-  if (dropped.length > 0) report.warn(`this update deletes users of etcd: ${dropped.join(", ")}`);
+  if (dropped.length > 0) report.warn(`this update deletes etcd users: ${dropped.join(", ")}`);
   return { plan: same(olds.spec?.auth, spec.auth) ? [] : [UNKNOWN_USER_STEPS], secrets: olds.secrets };
 }
 

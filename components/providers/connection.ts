@@ -34,7 +34,7 @@ export async function assertSameCluster(
     {
       code: "ETCD_WRONG_CONTEXT",
       path: "provider",
-      rule: "this provider of @pulumi/kubernetes connects to another Kubernetes cluster than its kubeconfig and context name (the namespace kube-system has another uid)",
+      rule: "this @pulumi/kubernetes provider connects to a different Kubernetes cluster than its kubeconfig and context specify (the kube-system namespace has a different UID)",
       fix: "Give the provider a context, and the kubeconfig as text or as a path that is valid wherever the program runs",
     },
   ]);

@@ -55,5 +55,5 @@ export async function findCorrections(
 }
 
 export function seededLine({ name, namespace, workload }: NonNullable<Before["place"]>): string {
-  return `remove ${workload.kind} ${namespace}/${name}, whose members have never served, with its claims and any learner`;
+  return `remove ${workload.kind} ${namespace}/${name}, whose members have never served, with its PVCs and any learner`;
 }

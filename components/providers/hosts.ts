@@ -182,7 +182,7 @@ function checkGivenUp({ report }: Ports, olds: Partial<HostsInputs>, news: Hosts
     ]);
   }
   report.warn(
-    `${gone.join(", ")}: given up for pulumi destroy. As long as \`gone\` is set, no host is checked or changed, and none gets renewed certificates`,
+    `${gone.join(", ")}: marked as gone for pulumi destroy. As long as \`gone\` is set, no host is checked or changed, and none gets renewed certificates`,
   );
   return { operation: "none", plan: [], wholePlan: [], cost: costOf([]) };
 }

@@ -71,7 +71,7 @@ export function reviewWorkload(
   if (workload?.annotations[OWNER] === undefined) return {};
   const { copiedBy, isEdited } = otherOwners(workload.object);
   const reclaims = copiedBy.length > 0;
-  if (reclaims && news.dryRun) ports.report.plan([`take the fields of ${name} back from ${copiedBy.join(", ")}`]);
+  if (reclaims && news.dryRun) ports.report.plan([`reclaim the fields of ${name} from ${copiedBy.join(", ")}`]);
   const shares = sharedManagers(workload.object) && { shares: true };
   return { ...((reclaims || isEdited) && { contested: true, reclaims }), ...shares };
 }

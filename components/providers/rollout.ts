@@ -130,7 +130,7 @@ export const rollout: KubeMethods<RolloutInputs> = {
     const { namespace, name } = outputs.spec;
     if (!(await isGone(new Cluster(ports, outputs.spec)))) return outputs;
     ports.report.warn(
-      `nothing of the etcd cluster ${namespace}/${name} exists here, so the refresh removes it from the state; is this the right context? If not, run pulumi up in the right one, which takes the cluster back`,
+      `no object of the etcd cluster ${namespace}/${name} exists here, so the refresh removes it from the state; is this the right context? If not, run pulumi up in the right one, which adds the cluster back to the state`,
     );
     return undefined;
   },

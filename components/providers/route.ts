@@ -42,7 +42,7 @@ export function replacesObjects(before: Route, now: Route): boolean {
 }
 
 const DANGER =
-  "the Kubernetes provider has another address, CA or context, so Pulumi would replace every object of this component, and delete the running ones";
+  "the Kubernetes provider has a different address, CA or context, so Pulumi would replace every object of this component, and delete the running ones";
 const GUIDE = "See docs/pulumi.md (Change the provider)";
 
 export function reroutedText({ provider }: Route): string {

@@ -114,7 +114,7 @@ export class UpdateLog {
   }
 
   private end(outcome: string, due?: string): void {
-    const restarts = this.restarts > 1 ? `${this.restarts} restarts of members` : "1 restart of a member";
+    const restarts = this.restarts > 1 ? `${this.restarts} member restarts` : "1 member restart";
     const counted = this.restarts > 0 ? `, with ${restarts}` : "";
     const took = `${outcome} ${Math.round((this.now() - this.startedAt!) / 1000)} s${counted}.`;
     this.keep([took, ...[...this.clients].map((line) => `Note that ${line}.`), ...(due ? [due] : [])]);

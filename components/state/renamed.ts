@@ -12,5 +12,5 @@ export function renamedText(previousUrn: string, urn: string, suffix = ""): stri
     previous.type === now.type
       ? `{ name: ${JSON.stringify(previous.name)} }`
       : `"urn:pulumi:" + pulumi.getStack() + ${JSON.stringify(`::${previous.project}::${previous.type}::${previous.name}`)}`;
-  return `the component ${now.name} has a new name or parent, and Pulumi would delete what it has made under the old one. Give it the resource option aliases: [${alias}], and do not set adopt. See docs/pulumi.md (Rename or move a component)`;
+  return `the component ${now.name} has a new name or parent, and Pulumi would delete the resources created under the old one. Give it the resource option aliases: [${alias}], and do not set adopt. See docs/pulumi.md (Rename or move a component)`;
 }

@@ -78,7 +78,7 @@ function problemOf(application: Application, spec: EtcdSpec, previous: EtcdSpec 
   const old = secrets.includes(secretName) ? undefined : names.find((name) => secrets.includes(name ?? ""));
   if (old) {
     const rule = `uses Secret ${old}, but its certificate belongs in Secret ${secretName} now, so a restart does not help`;
-    const fix = `Let it mount the new Secret. If the CA changes, set ${PAUSE_KEY} to true for that, and remove the key afterwards`;
+    const fix = `Mount the new Secret. If the CA is being rotated, set ${PAUSE_KEY} to true for that, and remove the key afterwards`;
     return { rule, fix, cutsOff: true };
   }
   const bundle = `ConfigMap ${trustBundleName(spec)}`;
@@ -95,7 +95,7 @@ function problemOf(application: Application, spec: EtcdSpec, previous: EtcdSpec 
     return { rule: `cannot be restarted, because ${fixed}`, fix, cutsOff: true };
   }
   if (application.readsBundle || application.getsCaFile) return undefined;
-  const rule = `uses neither ${bundle} nor ca.crt of its Secret, so a restart brings it no new CA`;
-  const fix = `Let it read its CAs from one of them before the CA changes, or give it the new CA while ${PAUSE_KEY} is true`;
+  const rule = `uses neither ${bundle} nor ca.crt of its Secret, so a restart does not give it a new CA`;
+  const fix = `Make it read its CAs from one of them before you rotate the CA, or give it the new CA while ${PAUSE_KEY} is true`;
   return { rule, fix, cutsOff: !previous?.tls?.pauseCAChange };
 }

@@ -29,7 +29,7 @@ export async function restartApplication(cluster: KubeCluster, restart: Restart,
     const { message } = overdue(error);
     if (!(await canGoOn(cluster, restart, caChanges)))
       throw new FatalError("ETCD_CLIENT_RESTART_FAILED", `${message}. ${wayOn(cluster, restart)}`);
-    cluster.ports.report.warn?.(`${message}. Its last rollout had not finished either, so the update goes on`);
+    cluster.ports.report.warn?.(`${message}. Its last rollout had not finished either, so the update continues`);
   }
 }
 
@@ -113,11 +113,14 @@ function wayOn({ spec }: KubeCluster, { application, isVital }: Restart): string
   // Unless paused, every update waits for the application, and Pulumi changes a workload only after its cluster.
   const fix =
     isVital && !spec.tls?.pauseCAChange
-      ? `Repair the application, then repeat the update. If the fix is in this program, the workload gets it only after the cluster's update: set ${PAUSE_KEY} to true with the fix, update, and then remove the key and update again. A revert of the change goes back to the old CA`
+      ? `Repair the application, then repeat the update. If the fix is in this program, the workload gets it only after the cluster's update: set ${PAUSE_KEY} to true with the fix, update, and then remove the key and update again. Reverting the change restores the old CA`
       : "Repair the application, then repeat the update";
-  return [state, fix, ...statefulAdvice(application), `To go on without the application, remove it from ${paths}`].join(
-    ". ",
-  );
+  return [
+    state,
+    fix,
+    ...statefulAdvice(application),
+    `To continue without the application, remove it from ${paths}`,
+  ].join(". ");
 }
 
 /** The extra step that a StatefulSet needs before a template fix reaches its pods. */

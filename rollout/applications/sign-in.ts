@@ -21,8 +21,8 @@ export async function restartToSignIn(cluster: KubeCluster, application: Applica
     const { message } = overdue(error);
     // Only warn, or a fix in the same program, which is applied after the cluster's update, would never reach it.
     if (notRolledOut(application))
-      return ports.report.warn?.(`${message}. It was not available before either, so the update goes on`);
-    const fix = `Repair the application, then repeat the update. To go on without it, remove it from etcd:${leafPath(application.alias)}.restart`;
+      return ports.report.warn?.(`${message}. It was not available before either, so the update continues`);
+    const fix = `Repair the application, then repeat the update. To continue without it, remove it from etcd:${leafPath(application.alias)}.restart`;
     throw new FatalError("ETCD_CLIENT_RESTART_FAILED", `${message}. ${fix}`);
   }
 }

@@ -54,9 +54,9 @@ function rootProblem(spec: EtcdSpec, { denied, user }: Answer): CodedProblem | u
     user === undefined
       ? [
           `is required, because etcd's authentication is on (${denied ?? "after this update, no certificate names a user"})`,
-          "Pass the password of etcd's user root, as a Pulumi secret",
+          "Pass the password of etcd's root user, as a Pulumi secret",
         ]
-      : [`etcd refuses it: ${denied}`, "Pass the present password of etcd's user root"];
+      : [`etcd refuses it: ${denied}`, "Pass the current password of etcd's root user"];
   return codedProblem("ETCD_AUTH_FAILED", "rootPassword", undefined, rule, fix);
 }
 
@@ -75,7 +75,7 @@ function userProblem(spec: EtcdSpec, answer: Answer): CodedProblem | undefined {
     code: "ETCD_AUTH_FAILED",
     path: AUTH_PATH,
     rule: `is required, because etcd's authentication is on (${why})`,
-    fix: `Name a Secret in namespace ${namespace} with a user of the role root: ${makeSecret(namespace)}`,
+    fix: `Name a Secret in namespace ${namespace} with a user that has the root role: ${makeSecret(namespace)}`,
   };
 }
 
@@ -90,7 +90,7 @@ function wrongUser(
     value: secretName,
     rule: `etcd refuses the user in Secret ${namespace}/${secretName}: ${denied}`,
     fix: lacksRole
-      ? `Grant it the role root (\`etcdctl user grant-role ${quote(user)} root\`), or name another user`
+      ? `Grant it the root role (\`etcdctl user grant-role ${quote(user)} root\`), or name another user`
       : "Correct username and password in the Secret",
   };
 }

@@ -27,11 +27,11 @@ export async function lowerQuotaProblems(
     (each) => each ?? [],
   );
   if (answers.length === 0 && previous && wanted < quotaOf(previous)) {
-    const rule = `lowers the quota to ${bytes(wanted)}, and no member tells whether its database fits`;
+    const rule = `lowers the quota to ${bytes(wanted)}, and no member reports whether its database fits`;
     return [quotaProblem(spec, rule, "Set it back, and lower it when the members answer")];
   }
   const lowered = answers.filter(({ quota }) => quota === undefined || wanted < quota);
-  return overQuota(spec, lowered, "in an update of its own (etcd:maintenance.defragment)");
+  return overQuota(spec, lowered, "in a separate update (etcd:maintenance.defragment)");
 }
 
 /** Why new members cannot take the data of these pods. They copy the whole file, with its free space. */
@@ -77,7 +77,7 @@ function tooLarge(databases: Database[], limit: number): Database | undefined {
 }
 
 function tooLittle({ member, size }: Database): string {
-  return `is too little for the database of ${member}, which has ${bytes(size)} and may fill ${100 * FULL}% of it at most`;
+  return `is too small for the database of ${member}, which is ${bytes(size)} and may fill ${100 * FULL}% of it at most`;
 }
 
 function fixFor({ size }: Database, shrink: string, inBytes = false): string {

@@ -141,7 +141,7 @@ function foreign(object: KubeObject): CodedProblem {
     code: "ETCD_NAME_IN_USE",
     path: "etcd:name",
     value: labelOf(object, "app.kubernetes.io/instance"),
-    rule: `${fullName(object)} exists already, and this component did not create it`,
+    rule: `${fullName(object)} already exists, and this component did not create it`,
     fix: "Choose another name or namespace, or delete that object if nothing needs it",
   };
 }

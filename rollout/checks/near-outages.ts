@@ -54,7 +54,7 @@ function endingCa(spec: EtcdSpec, term: LeafTerm, now: number): string | undefin
   if (intermediate)
     return `etcd:tls: the intermediate CA ${intermediate.subject} ${when}. ${intermediate.fix}, and run an update`;
   if (!renewal)
-    return `etcd:tls: the CA of the certificates ${when}. Supply a renewed CA or certificates of another, and run an update`;
+    return `etcd:tls: the CA of the certificates ${when}. Supply a renewed CA or certificates from another CA, and run an update`;
   const fix = spec.tls!.issuer ? "Raise etcd:tls.issuer.generation" : "Renew it or choose another issuer";
   return `etcd:tls: the CA of ${renewal.by.label} ${when}. ${fix}, and run an update`;
 }
@@ -75,5 +75,5 @@ function isOverdue(renewsAt: number, ends: number, now: number): boolean {
 }
 
 function expires(time: number, now: number): string {
-  return `${time > now ? "expires" : "has expired"} on ${moment(time)}`;
+  return `${time > now ? "expires" : "expired"} on ${moment(time)}`;
 }

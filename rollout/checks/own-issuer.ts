@@ -32,7 +32,7 @@ async function missingParent(kube: KubePorts["kube"], issuer: IssuerSpec, path: 
   if (parent?.apiGroup !== "cert-manager.io") return [];
   if (await kube.issuer(parent.kind, namespace, parent.name, parent.apiGroup)) return [];
   const rule = `${parent.kind} ${parent.kind === "Issuer" ? `${namespace}/` : ""}${parent.name} does not exist`;
-  const fix = "Create it first, correct its name or kind, or leave issuerRef out for a CA that signs itself";
+  const fix = "Create it first, correct its name or kind, or leave issuerRef out for a self-signed CA";
   return [
     {
       ...codedProblem(
@@ -58,7 +58,7 @@ export async function foreignIssuerProblems(
   const live = await kube.get(CERT_MANAGER, kind, kind === "Issuer" ? namespace : undefined, name);
   const owner = live?.metadata.annotations?.[OWNER];
   if (!live || owner === stack) return [];
-  const rule = `${kind} ${name} exists already and belongs to ${owner ?? "somebody else"}`;
+  const rule = `${kind} ${name} already exists and belongs to ${owner ?? "somebody else"}`;
   return [
     codedProblem(
       "ETCD_NAME_IN_USE",

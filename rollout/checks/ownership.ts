@@ -57,7 +57,7 @@ export async function claimCluster(
   // A stack that was just destroyed may still own a workload whose pods are stopping. The update waits until it is gone.
   if (!live || isBeingDeleted(live) || owner === undefined || isOurs(owner, claim)) return undefined;
   if (!isHandedOver(owner, claim)) throw new ForeignOwner(foreign(place, claim, live, owner), owner);
-  return `take ${live.kind} ${place.namespace}/${place.name} over from ${owner}`;
+  return `adopt ${live.kind} ${place.namespace}/${place.name} from ${owner}`;
 }
 
 /** Throws `Refusal` if a workload that is not in the stack's state belongs to no stack. */
@@ -80,7 +80,7 @@ export async function assertOwnNamespace(ports: KubePorts, { namespace, name }: 
       code: "ETCD_NAME_IN_USE",
       path: "etcd:createNamespace",
       value: true,
-      rule: `the namespace ${namespace} exists already, and this cluster's stack did not create it`,
+      rule: `the namespace ${namespace} already exists, and this cluster's stack did not create it`,
       fix: "Set etcd:createNamespace to false to use the existing namespace, or choose another one in etcd:namespace",
     },
   ]);
@@ -109,7 +109,7 @@ export function checkOwnership(
       path: "etcd:replicas",
       value: spec.replicas,
       rule: `the running cluster has ${live.replicas} members`,
-      fix: `Set it to ${live.replicas} to take the cluster over, and change it in the next update`,
+      fix: `Set it to ${live.replicas} to adopt the cluster, and change it in the next update`,
     });
   }
   return problems;
@@ -128,12 +128,12 @@ function foreign(
 ): CodedProblem {
   const namesake = owner !== undefined && stackOf(owner) === stackOf(claim.owner);
   const belongs = owner ?? "somebody else (it has no owner annotation)";
-  const adopt = owner ? `. To take the cluster over, set etcd:adopt to "${idOf(owner) ?? owner}"` : "";
+  const adopt = owner ? `. To adopt the cluster, set etcd:adopt to "${idOf(owner) ?? owner}"` : "";
   return {
     code: "ETCD_NAME_IN_USE",
     path: "etcd:name",
     value: spec.name,
-    rule: `${kind} ${spec.namespace}/${spec.name} exists already and belongs to ${belongs}${namesake ? ", a stack of the same name with another state" : ""}`,
+    rule: `${kind} ${spec.namespace}/${spec.name} already exists and belongs to ${belongs}${namesake ? ", a stack of the same name with another state" : ""}`,
     fix: `${namesake ? "If you have renamed or moved the component, give it the aliases that pulumi preview names. Otherwise choose" : "Choose"} another name or namespace${adopt}`,
   };
 }

@@ -51,7 +51,7 @@ function tooFewPlaces(
   const places = domains.reduce((sum, domain) => sum + (placesIn(domain) ?? Infinity), 0);
   if (places >= spec.replicas) return undefined;
   return {
-    rule: `its rule for ${topologyKey} has room for ${places} of the ${spec.replicas} members, and the others get no pod`,
+    rule: `its rule for ${topologyKey} allows only ${places} of the ${spec.replicas} members, and the others get no pod`,
     fix: 'Give the rule a single domain with replicas: ""',
     refuses: isNew || makesPods,
   };
@@ -97,7 +97,7 @@ function movedPods(rule: NodeRule, { spec, isNew, affinities }: PolicyUse): Poli
 function strayVolume(rule: NodeRule, { spec, restores }: PolicyUse): PolicyFault | undefined {
   if (!restores || !isRequired(rule) || staysAllowed(spec, rule)) return undefined;
   return {
-    rule: `it requires ${requirementOf(rule)}, but not of the Jobs that restore the data. They could make the first volume where no member may run`,
+    rule: `it requires ${requirementOf(rule)}, but not of the Jobs that restore the data. They could create the first volume where no member may run`,
     fix: "Require the same in etcd:pod.nodeSelector or etcd:pod.affinity.nodeAffinity, in this update",
     refuses: true,
   };

@@ -23,7 +23,7 @@ export async function placementWarnings(cluster: KubeCluster, pods: LivePod[]): 
   const usable = nodes.filter((node) => takesMembers(node, pod));
   if (usable.length === 0)
     return [
-      "no node takes members now, so the next pod would stay Pending. Check etcd:pod.nodeSelector, .affinity and .tolerations",
+      "no node can currently run a member, so the next pod would stay Pending. Check etcd:pod.nodeSelector, .affinity and .tolerations",
     ];
   const used = pods.flatMap(({ node }) => nodes.find(({ metadata }) => metadata.name === node) ?? []);
   return hard.flatMap((constraint) => skewWarnings(constraint, usable, used));

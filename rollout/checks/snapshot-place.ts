@@ -79,15 +79,15 @@ function remoteProblems(
       codedProblem("ETCD_PREREQUISITE_MISSING", named.key, name, rule, fix),
     ];
     if (text === undefined)
-      return wrong(`this Secret has no key ${RCLONE_CONF}`, `Delete it, and make it anew: ${create}`);
+      return wrong(`this Secret has no key ${RCLONE_CONF}`, `Delete it, and create it again: ${create}`);
     if (text.includes("\0"))
-      return wrong(`its ${RCLONE_CONF} is not in UTF-8`, "Save the file as UTF-8, and make the Secret anew");
+      return wrong(`its ${RCLONE_CONF} is not in UTF-8`, "Save the file as UTF-8, and recreate the Secret");
     if (/^RCLONE_ENCRYPT_V/m.test(text))
       return wrong(`its ${RCLONE_CONF} has a password`, "Write it without one: `rclone config show > rclone.conf`");
     const remotes = [...text.matchAll(/^\s*\[(.+)\]\s*$/gm)].map(([, remote]) => remote!.trim());
     const [wanted] = path.split(":");
     if (remotes.includes(wanted!)) return [];
-    const fix = remotes.length > 0 ? `Write one that it has: ${remotes.join(", ")}` : "Add one with `rclone config`";
+    const fix = remotes.length > 0 ? `Use one of these: ${remotes.join(", ")}` : "Add one with `rclone config`";
     return [
       codedProblem(
         "ETCD_PREREQUISITE_MISSING",
@@ -112,7 +112,7 @@ function caProblems(cluster: KubeCluster, section: string, { configMap, secret }
     const file = fileOf(object, key);
     if (!file) {
       const keys = Object.keys({ ...(object.data as object), ...(object.binaryData as object) });
-      return wrong(`${kind} ${name} has no such key`, `Write one that it has: ${keys.join(", ")}`);
+      return wrong(`${kind} ${name} has no such key`, `Use one of these: ${keys.join(", ")}`);
     }
     const pem = orFault(() => readCas(file));
     if (typeof pem !== "string") return wrong(`this key of ${kind} ${name} ${pem.rule}`, pem.fix);

@@ -58,7 +58,7 @@ export async function checkHosts(
   return { ...adoption, notes: [...adoption.notes, ...(isEarly ? [restarts] : [])] };
 }
 
-const RESTARTS = "the takeover restarts every member, one at a time";
+const RESTARTS = "adoption restarts every member, one at a time";
 
 const RESTARTS_EXPIRED =
   "the certificates have expired. All hosts have the data of one cluster, so these members are restarted with new ones, without a health check. Writes may pause until a majority runs";
@@ -123,7 +123,7 @@ function versionProblems(spec: EtcdSpec, versions: LiveVersions): CodedProblem[]
   const tooOld = tooOldProblems(spec, versions.members);
   const other = versions.members.find(({ server }) => minorOf(server) !== minorOf(spec.version));
   if (tooOld.length > 0 || !other) return tooOld;
-  const rule = `${other.name} runs etcd ${other.server}, and members are taken over with the release that they run`;
+  const rule = `${other.name} runs etcd ${other.server}, and members must be adopted at their current version`;
   return [
     codedProblem(
       "ETCD_HOST_MISMATCH",
@@ -140,7 +140,7 @@ function tooOldProblems({ version, hosts }: EtcdSpec, members: { name: string; s
   if (!old) return [];
   const way = upgradesToSupported(old.server);
   const rule = `${old.name} runs etcd ${old.server}, and pulumi-etcd needs ${OLDEST_VERSION} or later`;
-  const fix = `Upgrade it by hand to ${way.join(", then to ")}: take a snapshot, and on one host after the other replace the program and run \`systemctl restart ${hosts!.service}\`. Then set version to ${way.at(-1)}. See docs/hosts-adoption.md (An etcd that is too old)`;
+  const fix = `Upgrade it by hand to ${way.join(", then to ")}: take a snapshot, and on one host at a time replace the binary and run \`systemctl restart ${hosts!.service}\`. Then set version to ${way.at(-1)}. See docs/hosts-adoption.md (An etcd that is too old)`;
   return [codedProblem("ETCD_HOST_MISMATCH", "version", version, rule, fix)];
 }
 
@@ -158,7 +158,7 @@ function memberProblems(members: Member[], running: Map<string, string | undefin
     ...alone.map(([name]) => ({
       code: "ETCD_HOST_MISMATCH" as const,
       path: `etcd:hosts[${name}]`,
-      rule: "its etcd belongs to another cluster than the other hosts",
+      rule: "its etcd belongs to a different cluster than the other hosts",
       fix: "Leave the host out",
     })),
   ];

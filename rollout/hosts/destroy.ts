@@ -38,6 +38,6 @@ async function ownHosts({ hosts, report }: HostsPorts, claim: OwnerClaim): Promi
   });
   const owner = otherOwner(claim, facts);
   if (owner === undefined) return facts.filter(({ isInstalled, hasTemplate }) => isInstalled || hasTemplate);
-  report.warn?.(`the members keep running, because ${owner} has taken the cluster over`);
+  report.warn?.(`the members keep running, because ${owner} has adopted the cluster`);
   return [];
 }

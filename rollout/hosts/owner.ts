@@ -16,8 +16,8 @@ export function ownerProblems(claim: OwnerClaim, facts: HostFacts[]): CodedProbl
   const owner = otherOwner(claim, facts);
   if (owner === undefined || isHandedOver(owner, claim)) return [];
   const [stack, id = owner] = owner.split(" ");
-  const rule = `the cluster on these hosts exists already and belongs to ${stack}, with another state or resource name`;
-  const fix = `If you have renamed the resource, give it Pulumi's option aliases. If that state is lost, or to take the cluster from it, set adopt to "${id}"`;
+  const rule = `the cluster on these hosts already exists and belongs to ${stack}, with another state or resource name`;
+  const fix = `If you have renamed the resource, set Pulumi's aliases option. If that state is lost, or to adopt the cluster from it, set adopt to "${id}"`;
   return [codedProblem("ETCD_NAME_IN_USE", "adopt", claim.adopt, rule, fix)];
 }
 

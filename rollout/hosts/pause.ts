@@ -8,7 +8,7 @@ import type { HandedLeaf } from "./tls";
 const KEY = "etcd:tls.pauseCAChange";
 
 /** For a preview that ends before it compares the CAs. */
-export const PAUSE_IS_SET = `${KEY} is set: members keep trusting their present CAs, and serve no certificate of a new one. When every client has loaded the output caBundle and its new certificate, remove the key`;
+export const PAUSE_IS_SET = `${KEY} is set: members keep trusting their current CAs, and serve no certificate from a new CA. When every client has loaded the output caBundle and its new certificate, remove the key`;
 
 interface Held {
   request: HostsRequest;
@@ -90,7 +90,7 @@ function faultOf({ ports, spec }: HostsCluster, leaf: HandedLeaf, cas: string): 
 function cannotKeep(why: string): Refusal {
   const rule = `cannot keep the server certificate of the old CA: ${why}`;
   const fix =
-    "Pass a new one of that CA as certificates.server, with both CAs in `ca`, or remove the key to complete the change";
+    "Pass a new one of that CA as certificates.server, with both CAs in `ca`, or remove the key to complete the CA rotation";
   return new Refusal([codedProblem("ETCD_CERTIFICATE_UNUSABLE", "tls.pauseCAChange", true, rule, fix)]);
 }
 

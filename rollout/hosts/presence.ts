@@ -119,8 +119,8 @@ function lossProblems(claim: HostsClaim, facts: HostFacts[]): CodedProblem[] {
   if (!isEmpty && !facts.every(isUnseen)) return [];
   const rule = isEmpty
     ? `the stack's state has a running cluster, but no host has data in ${dataDir}`
-    : "the stack's state has a running cluster, but install scripts have set up all hosts anew: unless their data disks were kept, this is another cluster";
-  const going = isEmpty ? "start an empty cluster" : "go on with the data that the hosts have now";
+    : "the stack's state has a running cluster, but install scripts have reinstalled all hosts: unless their data disks were kept, this is another cluster";
+  const going = isEmpty ? "start an empty cluster" : "continue with the data that the hosts have now";
   const fix = `Check that these are the right machines, with their disks mounted (${GUIDE}). To restore a snapshot, set backup.restore.snapshot to a new value. To ${going}, set discardData to "${discardValue(claim)}"`;
   return [codedProblem("ETCD_HOST_DATA_LOST", "discardData", discardData, rule, fix)];
 }

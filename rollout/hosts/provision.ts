@@ -190,14 +190,14 @@ async function untrustedLeaves(update: Update, observation: Observation, work: H
   if (isEarly || presence.start === "restore" || !workload || !liveTls || added.length + moved.length === 0) return [];
   const trusted = await trustedNow(cluster, observation);
   if (Object.values(request.leaves).every((leaf) => isTrustedByAll(leaf, trusted))) return [];
-  const rule = "cannot get new addresses together with another CA: the members would refuse the new ones";
+  const rule = "cannot get new addresses during a CA rotation: the members would refuse the new ones";
   return [
     codedProblem(
       "ETCD_HOST_MISMATCH",
       "hosts",
       undefined,
       rule,
-      "Keep the present CA in this update, and change it in the next one",
+      "Keep the current CA in this update, and rotate it in the next one",
     ),
   ];
 }

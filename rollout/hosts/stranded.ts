@@ -47,7 +47,7 @@ export function oneClusterProblems({ hosts }: EtcdSpec, facts: HostFacts[]): Cod
   if (unknown.length > 0)
     return refusal(
       "ETCD_HOST_MISMATCH",
-      `${namesOf(unknown)} has no readable log of etcd in ${hosts!.dataDir}`,
+      `${namesOf(unknown)} has no readable etcd log in ${hosts!.dataDir}`,
       "Check that these are the right machines, with their disks mounted",
     );
   const ids = (key: "clusterId" | "memberId"): string =>

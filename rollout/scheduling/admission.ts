@@ -90,7 +90,7 @@ function dryRunProblems(spec: EtcdSpec, { answer, quotas, present, next, isPrevi
 }
 
 const FIXES: Partial<Record<NonNullable<ApiRejection["rule"]>, string>> = {
-  "pod-security": "Correct etcd:pod: the defaults fit the standard `restricted`",
+  "pod-security": "Correct etcd:pod: the defaults meet the `restricted` standard",
   "missing-object": "Create it again, or correct etcd:pod",
 };
 

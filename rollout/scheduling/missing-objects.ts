@@ -73,7 +73,7 @@ async function problemsOf(cluster: KubeCluster, reference: Reference): Promise<C
   }
   const current = Object.keys({ ...(object.data as object), ...(isVariable ? {} : (object.binaryData as object)) });
   const rule = `${kind} ${name} has no such key, and a pod that names it does not start`;
-  const fix = current.length > 0 ? `Add it, or write one that it has: ${current.join(", ")}` : "Add it";
+  const fix = current.length > 0 ? `Add it, or use one of these: ${current.join(", ")}` : "Add it";
   return keys
     .filter(({ key }) => !current.includes(key))
     .map(({ path: at, key }) => codedProblem("ETCD_PREREQUISITE_MISSING", at, key, rule, fix));

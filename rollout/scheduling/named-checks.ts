@@ -19,9 +19,9 @@ export const NAMED_CHECKS: Record<CheckName, NamedCheck> = {
   objects: { skipIf: "something else provides the object in time", partOf: "admission" },
   nodes: { skipIf: "you know that the scheduler will find a node" },
   placementPolicy: { skipIf: "your PetSet controller creates the pods anyway" },
-  eviction: { skipIf: "the eviction will be allowed when the member's turn comes" },
+  eviction: { skipIf: "the eviction will be allowed when the member is restarted" },
   features: { skipIf: "your Kubernetes supports the field anyway" },
-  diskSpace: { skipIf: "the volume has more room than its claim says" },
+  diskSpace: { skipIf: "the volume has more space than its PVC says" },
 };
 
 /** The value in `rollout.skipChecks` that covers a check. */

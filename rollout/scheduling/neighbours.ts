@@ -76,7 +76,7 @@ export function whyFull({ spec }: PodObject, node: KubeObject, others: PodObject
     const needed = usage(spec, key);
     const free = amount(allocatable[key]) - sum(staying.map((other) => usage(other.spec, key)));
     if (needed > 0 && needed > free + ROUNDING)
-      return `has room for ${shownAmount(key, Math.max(free, 0))} of ${key}, and the pod requests ${shownAmount(key, needed)}`;
+      return `has ${shownAmount(key, Math.max(free, 0))} of ${key} available, and the pod requests ${shownAmount(key, needed)}`;
   }
   return undefined;
 }

@@ -56,7 +56,7 @@ export async function schedulingProblems(
   if (other)
     return {
       warnings: [
-        `the scheduler ${other} places the members by rules of its own, so the update does not check whether a node takes a member's next pod. To silence this warning, ${skipAdvice("nodes")}`,
+        `the scheduler ${other} places the members by its own rules, so the update does not check whether a node can run a member's next pod. To silence this warning, ${skipAdvice("nodes")}`,
       ],
     };
   if (!ownNodes) return { warnings: [unseenWarning("nodes", "get and list nodes")] };
@@ -202,14 +202,14 @@ function noNodeProblem(
   const named = verdicts.slice(0, NAMED_NODES).map(({ node, why }) => `node ${node} ${why}`);
   const more = verdicts.length - named.length;
   const reasons =
-    [...named, ...(more > 0 ? [`${more} more do not take it either`] : [])].join("; ") || "its volume allows none";
+    [...named, ...(more > 0 ? [`${more} more cannot run it either`] : [])].join("; ") || "its volume allows none";
   const rule = `${member} would stay Pending after a restart: ${reasons}${isPinned && verdicts.length > 0 ? ", and its volume is there" : ""}`;
   // A replacement copies the data from another member.
   const move =
     spec.replicas > 1
-      ? `To move the member to another node, set etcd:rollout.replace to ${member} in an update of its own, which deletes its volume and copies the data of the others`
+      ? `To move the member to another node, set etcd:rollout.replace to ${member} in a separate update, which deletes its volume and copies the data from the other members`
       : "The only member of a cluster cannot move to another node";
-  const other = isPinned ? hasOther && move : !canAdd && "A new node would not take it either";
+  const other = isPinned ? hasOther && move : !canAdd && "A new node could not run it either";
   const fix = [verdicts[0]?.fix ?? "Add a node", other].filter(Boolean).join(". ");
   const problem = codedProblem("ETCD_POD_UNSCHEDULABLE", "name", spec.name, rule, fix);
   return canAdd ? { ...problem, skipIf: "an autoscaler adds a node for it" } : problem;

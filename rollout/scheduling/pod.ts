@@ -75,6 +75,7 @@ export function skipAdvice(check: CheckName): string {
 
 /** The warning for a check that the deployer lacks the permission to run. */
 export function unseenWarning(check: CheckName, right: string): string {
-  const [question, how] = check === "nodes" ? ["a node takes", ""] : ["Kubernetes admits", " as stacks/rbac.yaml does"];
+  const [question, how] =
+    check === "nodes" ? ["a node can run", ""] : ["Kubernetes admits", " as stacks/rbac.yaml does"];
   return `the deployer may not ${right}, so the update cannot see whether ${question} a member's next pod before it stops the member. Grant that${how}, or ${skipAdvice(check)}`;
 }

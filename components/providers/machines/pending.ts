@@ -51,13 +51,13 @@ export function deletionWarning({ stack, pending, dropped, olds, news }: Pending
     );
   if (stack === undefined && (olds.awaits || news.awaits))
     return problem(
-      "`pulumi stack export` has failed, so it is not known whether machines are pending deletion. The next successful update would delete them, with their data",
+      "`pulumi stack export` failed, so it is not known whether machines are pending deletion. The next successful update would delete them, with their data",
       "If Pulumi has replaced a machine, keep the previous one before you follow any other advice",
     );
   if (dropped.length === 0) return undefined;
   return problem(
     `the hosts no longer use ${listed(dropped)}. The next successful update deletes those that have left the program, with their data`,
-    "Keep them in the program, with the option protect, before you follow any other advice",
+    "Keep them in the program, with the protect option, before you follow any other advice",
   );
 }
 
@@ -86,12 +86,12 @@ function pendingProblem(
 ): CodedProblem {
   const members = olds.spec.hosts!.members.filter(({ name }) => hosts.includes(name));
   const names = [...new Set(hosts)].sort();
-  const rule = `Pulumi has replaced ${listed(pending.map(({ entry }) => entry))}, and would delete the previous machines at the end of this update, with the data of ${names.join(", ")}. Neither a revert nor the options protect and retainOnDelete prevent that now`;
+  const rule = `Pulumi has replaced ${listed(pending.map(({ entry }) => entry))}, and would delete the previous machines at the end of this update, with the data of ${names.join(", ")}. Neither a revert nor the protect and retainOnDelete options prevent that now`;
   const places = members.map((host) => previousPlace(host, olds, news)).join(", ");
   const canMove = names.length === 1 && canSpareOne(olds.spec) && all.every(({ staying }) => staying.length === 0);
   const next = canSpareOne(olds.spec) ? "move one member per update" : "add hosts until there are three";
   const fix = canMove
-    ? `Name ${names[0]} in etcd:rollout.replace, with a value that is new: the update then moves the member first`
+    ? `Name ${names[0]} in etcd:rollout.replace, with a new value: the update then moves the member first`
     : `First keep the previous machines: ${retainCommand(stack!)}. Then give the hosts these machines again (${places}; point a DNS name or a floating IP back to its machine), and ${next}`;
   return codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, fix);
 }

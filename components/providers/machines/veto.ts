@@ -61,7 +61,7 @@ export class DeletionVeto {
       };
     if (leaving.length > 1)
       return {
-        why: "the machines of several members go at once",
+        why: "the machines of several members would be deleted at once",
         fix: "Revert that change, and replace one machine per update",
       };
     if (released !== undefined && released !== first) {
@@ -69,13 +69,13 @@ export class DeletionVeto {
       const other = isHost ? `the machine of ${released}` : "another machine";
       return {
         why: `this update replaces ${other}, too`,
-        fix: `Revert the change for every machine but that one, and name ${isHost ? released : "its member"} in etcd:rollout.replace, with a value that is new`,
+        fix: `Revert the change for every machine but that one, and name ${isHost ? released : "its member"} in etcd:rollout.replace, with a new value`,
       };
     }
     const why = await this.#unhealthy(last, first!);
     if (why === undefined) return undefined;
     const fix =
-      "Revert the change for this machine until the other members are healthy. If one of them has a new machine, name it in etcd:rollout.replace, with a value that is new";
+      "Revert the change for this machine until the other members are healthy. If one of them has a new machine, name it in etcd:rollout.replace, with a new value";
     return { why: `the other members are not all healthy (${why})`, fix };
   }
 

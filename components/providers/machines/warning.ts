@@ -19,7 +19,7 @@ export function replacementWarning({ spec }: GuardedInputs, { machines = [] }: G
   const resources = affected.map(({ urn }) => partsOf(urn).name).join(", ");
   const start = `etcd:hosts: ${cause} ${resources}. A new machine has no data, and Pulumi deletes the previous one`;
   if (all.length === 1 && canSpareOne(spec))
-    return `${start}. Name its member in etcd:rollout.replace, with a value that is new, so that it copies the data of the others. See ${ROLL_OUT}`;
+    return `${start}. Name its member in etcd:rollout.replace, with a new value, so that it copies the data from the other members. See ${ROLL_OUT}`;
   const fix = canSpareOne(spec) ? "replace" : "add hosts until there are three, and then replace";
   return `${start}: THE CLUSTER'S DATA IS AT STAKE. If machines are replaced, do not run this update. Revert the change, and ${fix} one machine per update. See ${ROLL_OUT}`;
 }

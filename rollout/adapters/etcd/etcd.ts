@@ -293,7 +293,7 @@ export class EtcdAdapter implements EtcdPort {
         if (attempt < ATTEMPTS) continue;
         throw new Failure(
           "unreached",
-          `the connection to the Kubernetes API server keeps failing, so the state of the members is not known (${cause.message}). Check the network, and that proxies let WebSockets pass`,
+          `the connection to the Kubernetes API server keeps failing, so the state of the members is not known (${cause.message}). Check the network, and that proxies allow WebSockets`,
         );
       }
     }

@@ -20,7 +20,7 @@ export function foreignFileProblems(
       path: "etcd:service",
       value: service,
       rule: `${name} has a service of this name that was not created by this program: ${foreign}`,
-      fix: "To take over the etcd that it runs, set adopt. Otherwise set another name, or remove that service, with its package if it has one",
+      fix: "To adopt the etcd that it runs, set adopt. Otherwise set another name, or remove that service, with its package if it has one",
     });
   }
   // An interrupted installation has already written the next unit file, so the data may be the member's own.
@@ -30,8 +30,8 @@ export function foreignFileProblems(
       code: "ETCD_HOST_MISMATCH",
       path: "etcd:dataDir",
       value: dataDir,
-      rule: `${name} has files in this folder: ${data.join(", ")}. They belong to another member, or to another program`,
-      fix: "If this is the data of this member, mark it as docs/hosts-recovery.md says (Start from data without a mark). Otherwise set another folder, or move the files away",
+      rule: `${name} has files in this directory: ${data.join(", ")}. They belong to another member, or to another program`,
+      fix: "If this is the data of this member, mark it as docs/hosts-recovery.md says (Start from data without a mark). Otherwise set another directory, or move the files away",
     });
   }
   const isOpened = hasPrivateFolder && foreign !== undefined && !next;
@@ -39,11 +39,11 @@ export function foreignFileProblems(
     const rule =
       foreignFiles.length > 0
         ? `${name} has files where this program keeps only its own: ${foreignFiles.join(", ")}`
-        : `${name} has private files in this folder, which this program would make readable for all users`;
+        : `${name} has private files in this directory, which this program would make readable by all users`;
     // A running etcd reads its certificates at every handshake, so they must stay where they are.
     const other = `/etc/${service}-pulumi`;
     const edits: AdoptionProblem["edits"] = other === configDir ? [] : [[["configDir"], other]];
-    const fix = `Set another folder${other === configDir ? "" : `, such as ${other}`}`;
+    const fix = `Set another directory${other === configDir ? "" : `, such as ${other}`}`;
     problems.push({ ...codedProblem("ETCD_HOST_MISMATCH", "configDir", configDir, rule, fix), edits });
   }
   return problems;

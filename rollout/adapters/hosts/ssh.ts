@@ -319,7 +319,7 @@ export class Ssh {
       const fix = "Set ssh.privateKeyFile, or remove keys from the agent";
       return this.#error(
         "Authentication",
-        `the SSH server at ${host}:${port} has given up before the agent offered a key that it accepts. ${fix}`,
+        `the SSH server at ${host}:${port} disconnected before the agent offered a key that it accepts. ${fix}`,
       );
     }
     if (error.level === "client-authentication") {

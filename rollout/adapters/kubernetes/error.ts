@@ -52,7 +52,7 @@ const advice: Record<KubeErrorReason, string> = {
   Other: "Check the API server's events and logs, then run the update again.",
 };
 
-const UNAVAILABLE = "Check the API server and any load balancer or proxy before it, then try again.";
+const UNAVAILABLE = "Check the API server and any load balancer or proxy in front of it, then try again.";
 
 /**
  * A failed call to Kubernetes. The message names the server, the verb, the object, the API server's message and the

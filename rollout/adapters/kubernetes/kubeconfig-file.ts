@@ -80,7 +80,7 @@ export function parseKubeconfig(origin: string, read: () => string): KubeconfigF
   )
     throw invalid(`${origin} cannot be read: not a kubeconfig`);
   const [wrong] = wrongTexts(file);
-  if (wrong) throw invalid(`${origin} cannot be read: ${wrong} must be a text`);
+  if (wrong) throw invalid(`${origin} cannot be read: ${wrong} must be a string`);
   return file;
 }
 

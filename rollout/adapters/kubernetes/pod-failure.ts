@@ -12,7 +12,7 @@ export function podFailure(pod: PodObject, warning = ""): StartFailure | undefin
   if (scheduled?.status === "False") {
     const text = scheduled.message?.replace(/\.? *(no new claims to deallocate, )?preemption:.*/s, "") ?? "";
     const kind = /persistent ?volume/i.test(text) ? "volume" : "node";
-    return { kind, cause: `no node takes the pod (${scheduled.reason ?? "Unschedulable"}: ${text})` };
+    return { kind, cause: `no node can run the pod (${scheduled.reason ?? "Unschedulable"}: ${text})` };
   }
   const { phase, reason, message = "" } = pod.status ?? {};
   if (phase === "Failed" && reason) return { kind: "node", cause: `${reason}: ${message.trim()}` };

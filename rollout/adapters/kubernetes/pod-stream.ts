@@ -139,7 +139,7 @@ async function readRefusal(response: IncomingMessage): Promise<StreamRefusal> {
   const message = statusMessage(await text(response).catch(() => ""));
   const isKubelet = [404, 500].includes(status) && !headers["content-type"]?.includes("html");
   if (message === undefined && !isKubelet)
-    return { why: `the API server, or a proxy before it, answers ${status}`, Kind: LineError };
+    return { why: `the API server, or a proxy in front of it, answers ${status}`, Kind: LineError };
   if (FORBIDDEN.test(message ?? "")) {
     const why = `Forbidden (403): a port-forward needs the verbs get and create on the resource pods/portforward. ${grant}`;
     return { why, Kind: ForbiddenLine };

@@ -61,7 +61,7 @@ function unevenDataDirs({ hosts }: EtcdSpec, members: Candidate[]): AdoptionProb
   const paths = new Set(members.map(({ etcd }) => etcd.flags["data-dir"]));
   if (paths.size < 2) return [];
   const rule = `must be the same on all hosts, but the members use ${[...paths].join(", ")}`;
-  const fix = "On one host after the other, stop etcd, move its data to a common path, and start etcd with that";
+  const fix = "On one host at a time, stop etcd, move its data to a common path, and start etcd with that";
   return [mismatch("dataDir", hosts!.dataDir, rule, fix)];
 }
 
@@ -72,7 +72,7 @@ function keptNotes({ hosts }: EtcdSpec, members: Candidate[]): string[] {
   const paths = [...new Set(members.map(({ etcd }) => etcd.unitPath))];
   const files = paths.map((path) => (path === unit ? `is kept as ${replaced}` : `stays at ${path}`)).join(" or ");
   return [
-    `takes over ${names}: the data, the cluster's ID, and the members' IDs and names stay. The previous unit file ${files}; the files that it names stay, too`,
+    `adopts ${names}: the data, the cluster's ID, and the members' IDs and names stay. The previous unit file ${files}; the files that it names stay, too`,
   ];
 }
 

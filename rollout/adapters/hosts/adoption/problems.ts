@@ -40,10 +40,10 @@ function impossibleFlags(member: Candidate): AdoptionProblem[] {
     [
       "wal-dir",
       wal !== undefined && wal !== `${data}/member/wal`,
-      "On one host after the other, stop etcd, move the folder to `member/wal` in the data directory, and start etcd without the flag",
+      "On one host at a time, stop etcd, move the directory to `member/wal` in the data directory, and start etcd without the flag",
     ],
-    ["auto-tls", isSelfSigned(""), "Give the members certificates of a CA first"],
-    ["peer-auto-tls", isSelfSigned("peer-"), "Give the members certificates of a CA first"],
+    ["auto-tls", isSelfSigned(""), "Give the members CA-signed certificates first"],
+    ["peer-auto-tls", isSelfSigned("peer-"), "Give the members CA-signed certificates first"],
     [
       "peer-client-cert-file",
       (flags["peer-client-cert-file"] ?? flags["peer-cert-file"]) !== flags["peer-cert-file"],
@@ -53,7 +53,12 @@ function impossibleFlags(member: Candidate): AdoptionProblem[] {
   return found
     .filter(([, applies]) => applies)
     .map(([flag, , fix]) =>
-      mismatch("adopt", true, `${nameOf(member)} runs with --${flag}=${flags[flag]}, which cannot be taken over`, fix),
+      mismatch(
+        "adopt",
+        true,
+        `${nameOf(member)} runs with --${flag}=${flags[flag]}, which adoption does not support`,
+        fix,
+      ),
     );
 }
 
@@ -79,7 +84,7 @@ function program(member: Candidate): AdoptionProblem[] {
   const { version, program: path } = etcd;
   const problems: AdoptionProblem[] = [];
   if (version !== undefined && isSupported(version) && minorOf(version) !== minorOf(spec.version)) {
-    const rule = `${nameOf(member)} runs etcd ${version}, and members are taken over with the release that they run`;
+    const rule = `${nameOf(member)} runs etcd ${version}, and members must be adopted at their current version`;
     const fix = `Set version to ${version}, and change it in a later update`;
     problems.push(mismatch("version", spec.version, rule, fix, [["version"], version]));
   }
@@ -150,7 +155,7 @@ function listeners(member: Candidate, listenAddress: string): AdoptionProblem[] 
   const found = clientUrls(member.etcd).map(hostOf);
   const lost = found.filter((host) => ![listenAddress, "127.0.0.1", "localhost"].includes(host));
   if (lost.length === 0 || ALL.includes(listenAddress)) return [];
-  const rule = `clients can reach ${name} at ${lost[0]} now, and could not any more`;
+  const rule = `clients can reach ${name} at ${lost[0]} now, and would lose that access`;
   const fix = "Set listenAddress to 0.0.0.0, which means all addresses";
   const path = ["hosts", member.ordinal, "listenAddress"];
   return [mismatch(`hosts[${name}].listenAddress`, listenAddress, rule, fix, [path, "0.0.0.0"])];

@@ -16,9 +16,9 @@ export function* tlsProblems(member: Candidate): Iterable<AdoptionProblem> {
     return yield mismatch("adopt", true, rule, fix);
   }
   if (member.refusesUpdates) {
-    const rule = `${name} admits neither its server nor its peer certificate as a client's, so the update cannot connect to it`;
+    const rule = `${name} accepts neither its server nor its peer certificate as a client certificate, so the update cannot connect to it`;
     const fix =
-      "Add the CA of a certificate that is valid for clients, usually the peer's, to the file of --trusted-ca-file, and restart one member after the other";
+      "Add the CA of a certificate that is valid for clients, usually the peer's, to the --trusted-ca-file bundle, and restart the members one at a time";
     yield mismatch("adopt", true, rule, fix);
   }
   if (!spec.tls) {
@@ -28,16 +28,16 @@ export function* tlsProblems(member: Candidate): Iterable<AdoptionProblem> {
   if (clients.includes("https")) yield* authProblems(member);
   if (clients.includes("http")) yield* plaintextProblems(member);
   if (member.hasTwoCas && !spec.tls?.peer) {
-    const rule = `must be true: ${name} has another CA for peers than for clients, but will trust both on each port`;
-    const fix = "Set it, so that the certificates of clients stay refused on the peer port";
+    const rule = `must be true: ${name} has different CAs for peers and clients, but will trust both on each port`;
+    const fix = "Set it, so that the peer port keeps rejecting client certificates";
     yield mismatch("tls.peer.membersOnly", undefined, rule, fix, [["tls", "peer", "membersOnly"], true]);
   }
 }
 
 const AUTH_NOW = {
-  required: "takes the common name of a client's certificate for its user",
+  required: "uses the common name of a client certificate as the user name",
   verify:
-    "demands a certificate without --client-cert-auth. With that flag, its HTTP gateway would refuse clients that have a password and a common name, such as Patroni",
+    "requires a certificate without --client-cert-auth. With that flag, its HTTP gateway would refuse clients that have a password and a common name, such as Patroni",
   none: "admits clients without a certificate",
 };
 

@@ -1,4 +1,4 @@
-/** The value without the keys that are undefined, at every depth. `isOpaque`: objects to leave as they are. */
+/** Recursively drops keys whose value is undefined. Objects that match `isOpaque` are left untouched. */
 export function withoutUndefined<T>(value: T, isOpaque: (value: unknown) => boolean = () => false): T {
   if (Array.isArray(value)) return value.map((item) => withoutUndefined(item, isOpaque)) as T;
   if (isOpaque(value) || Object.prototype.toString.call(value) !== "[object Object]") return value;

@@ -8,10 +8,10 @@ const GI = 1024 ** 3;
 const DEFAULT_QUOTA = 2 * GI;
 const LEAST_BACKUP_GI = 16;
 
-/** The size of the database at which members of this spec accept no more writes, in bytes. */
+/** The database size, in bytes, at which members stop accepting writes. */
 export function quotaOf(spec: EtcdSpec): number {
   const quota = Number(goInteger(chosenFlags(spec)["quota-backend-bytes"] ?? "0") ?? 0);
-  // To etcd, 0 means its default, and less means no limit.
+  // etcd treats 0 as its default and a negative value as no limit.
   return quota < 0 ? Number.POSITIVE_INFINITY : quota || DEFAULT_QUOTA;
 }
 
@@ -21,13 +21,13 @@ export function mostData(spec: EtcdSpec): number {
 }
 
 /**
- * The size of a new volume for snapshots: those that are kept, the next one and that of a restore, and a tenth more for the
- * file system. Undefined if the spec creates none.
+ * The size of a new backup volume: the retained snapshots, the next one and one for a restore, plus 10% for the file
+ * system. Undefined if the spec creates no volume.
  */
 export function newBackupSize(spec: EtcdSpec): string | undefined {
   const { volume, retention } = spec.backup ?? {};
   if (!volume || "claim" in volume) return undefined;
-  // If their age decides, the default number stands for them.
+  // With retention by age, assume the default count.
   const count = retention && "count" in retention ? retention.count : DEFAULT_BACKUP.count;
   return `${Math.max(LEAST_BACKUP_GI, Math.ceil(((count + 2) * mostData(spec) * 11) / (10 * GI)))}Gi`;
 }

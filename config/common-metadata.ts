@@ -11,7 +11,7 @@ export function mergedMetadata(...layers: (AddedMetadata | undefined)[]): AddedM
   return fields.length > 0 ? Object.fromEntries(fields) : undefined;
 }
 
-/** The names of `commonMetadata`, each with the value of the more specific key if that has the name, too. */
+/** The entries of `commonMetadata`. Where `specific` has the same name, its value wins. */
 export function commonMetadataUnder(
   { commonMetadata }: Pick<EtcdSpec, "commonMetadata">,
   specific: AddedMetadata | undefined,
@@ -25,12 +25,12 @@ export function commonMetadataUnder(
   return mergedMetadata(commonMetadata, ...shared);
 }
 
-/** All that the config adds to the members' pods. */
+/** All metadata that the config adds to the members' pods. */
 export function podMetadata({ commonMetadata, pod }: Pick<EtcdSpec, "commonMetadata" | "pod">): AddedMetadata {
   return mergedMetadata(commonMetadata, pod) ?? {};
 }
 
-/** What the config adds to the workload's claim template, so that claims have it from their creation. */
+/** The metadata added to the volume claim template, so that PVCs have it from the start. */
 export function claimTemplateMetadata(
   spec: Pick<EtcdSpec, "commonMetadata" | "claims" | "claimTemplate">,
 ): AddedMetadata {

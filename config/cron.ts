@@ -1,4 +1,6 @@
-/** Cron expressions by the rules of Kubernetes' CronJobs (github.com/robfig/cron): five fields, or `@daily` and alike. */
+/**
+ * Cron expressions as Kubernetes CronJobs parse them (github.com/robfig/cron): five fields, or a macro like `@daily`.
+ */
 
 const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 const WEEKDAYS = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
@@ -6,7 +8,7 @@ const WEEKDAYS = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
 interface Bounds {
   from: number;
   to: number;
-  /** Names of the values, the first one for `from`. */
+  /** Names of the values, starting at `from`. */
   names?: string[];
 }
 
@@ -38,13 +40,10 @@ interface Field {
 const DAY_MS = 86_400_000;
 const DAY_SECONDS = 86_400;
 
-/** Eight years: 29 February has a pause of four. */
+/** Eight years, because 29 February occurs only every four. */
 const [BEGIN, END] = [Date.UTC(2024, 0, 1), Date.UTC(2032, 11, 31)];
 
-/**
- * The longest time between two runs of a schedule, in seconds. Undefined if the text is no schedule, or if it never
- * runs.
- */
+/** The longest gap between two runs of a schedule, in seconds. Undefined if the schedule is invalid or never runs. */
 export function longestPause(schedule: string): number | undefined {
   const fields = fieldsOf(schedule);
   if (!fields) return undefined;
@@ -55,7 +54,7 @@ export function longestPause(schedule: string): number | undefined {
   return overnight.length === 0 ? undefined : [...overnight, ...pauses(times)].reduce((a, b) => Math.max(a, b));
 }
 
-/** The same moments as calendar events of systemd, in UTC. There are two if either of the fields for days is enough. */
+/** The schedule as systemd calendar events, in UTC. Returns two events if a match on either day field is enough. */
 export function calendarOf(schedule: string): string[] {
   const fields = fieldsOf(schedule)!;
   const sorted = ({ values }: Field): number[] => [...values].sort((a, b) => a - b);
@@ -72,7 +71,7 @@ function pauses(moments: number[]): number[] {
 }
 
 function fieldsOf(schedule: string): Field[] | undefined {
-  // JavaScript takes a byte order mark for a space, and Go does not.
+  // JavaScript treats a byte order mark as whitespace, but Go does not.
   if (schedule.includes("\ufeff")) return undefined;
   const texts = (Object.hasOwn(SHORT, schedule) ? SHORT[schedule]! : schedule).trim().split(/\s+/);
   if (texts.length !== FIELDS.length) return undefined;
@@ -86,7 +85,7 @@ function fieldOf(text: string, bounds: Bounds): Field | undefined {
   return { values: new Set(values.flat()), any: text.split(",").some((part) => /^[*?](\/0*1)?$/.test(part)) };
 }
 
-/** The values of `*`, `5`, `1-5`, each also with a step: `5/15` begins at 5 and has no end. */
+/** Expands `*`, `5` or `1-5`, each with an optional step: `5/15` starts at 5 and runs to the end of the range. */
 function rangeOf(text: string, { from, to, names = [] }: Bounds): number[] | undefined {
   const parts = /^([*?]|(\w+)(?:-(\w+))?)(?:\/(\d+))?$/.exec(text);
   if (!parts) return undefined;
@@ -102,13 +101,13 @@ function rangeOf(text: string, { from, to, names = [] }: Bounds): number[] | und
   return Array.from({ length: Math.floor((end - start) / every) + 1 }, (_, index) => start + index * every);
 }
 
-/** The times of a day at which the schedule runs, in seconds. */
+/** The times of day at which the schedule runs, in seconds. */
 function timesOf([minutes, hours]: Field[]): number[] {
   const times = [...hours!.values].flatMap((hour) => [...minutes!.values].map((minute) => hour * 3600 + minute * 60));
   return times.sort((a, b) => a - b);
 }
 
-/** The days on which the schedule runs, as numbers of days. */
+/** The days on which the schedule runs, as offsets from `BEGIN`. */
 function daysOf([, , date, month, weekday]: Field[]): number[] {
   const runs = (day: Date) => {
     const matches = [date!.values.has(day.getUTCDate()), weekday!.values.has(day.getUTCDay())];

@@ -1,4 +1,4 @@
-// The entry point `pulumi-etcd/config`, which released programs import. It gets no further names.
+// The `pulumi-etcd/config` entry point, which released programs import. Do not add exports.
 
 import { keyPath } from "./problems";
 

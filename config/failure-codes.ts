@@ -1,6 +1,6 @@
 import { type ConfigProblem, problem } from "./problems";
 
-/** The sections of each runbook. Users' scripts match these codes, so a released one keeps its name. */
+/** The sections of each runbook. Users' scripts match these codes, so never rename a released code. */
 export const RUNBOOKS = {
   "docs/recovery.md": [
     "ETCD_QUORUM_AT_RISK",
@@ -72,7 +72,7 @@ export class CodedError extends Error {
 
 /** A reason to refuse an update. */
 export interface CodedProblem extends ConfigProblem {
-  /** `null`: the config is wrong whatever the state of the cluster, so its path is all that the user needs. */
+  /** `null`: the config is invalid regardless of the cluster's state, so the user needs only the config path. */
   code: FailureCode | null;
 }
 

@@ -19,12 +19,15 @@ export function check<T extends z.ZodType>(schema: T, ...checks: Check<z.output<
   }) as T;
 }
 
-/** Text. Also accepts numbers and booleans, because YAML and `pulumi config set --path` turn `1` and `true` into them. */
+/**
+ * A string. Also accepts numbers and booleans, because YAML and `pulumi config set --path` parse `1` and `true` as
+ * such.
+ */
 export function text(...checks: Check<string>[]) {
   return z.preprocess(asText, check(z.string(), ...checks));
 }
 
-/** As `text`, and editors offer numbers and booleans, too: for values such as `cpu: 1`. */
+/** Like `text`, but editors also offer numbers and booleans, for values such as `cpu: 1`. */
 export function scalar(...checks: Check<string>[]) {
   return text(...checks).meta({ type: ["string", "number", "boolean"] });
 }
@@ -35,7 +38,7 @@ function asText(value: unknown): unknown {
   return isExact ? String(value) : value;
 }
 
-/** A whole number. Also accepts its text, because `pulumi config set replicas 3` stores `"3"`. */
+/** An integer. Also accepts a string, because `pulumi config set replicas 3` stores `"3"`. */
 export function wholeNumber(...checks: Check<number>[]) {
   return z.preprocess(
     (value) => (typeof value === "string" && /^[-+]?\d+$/.test(value) ? Number(value) : value),
@@ -43,7 +46,7 @@ export function wholeNumber(...checks: Check<number>[]) {
   );
 }
 
-/** A boolean. Also accepts its text, because `pulumi config set protect false` stores `"false"`. */
+/** A boolean. Also accepts a string, because `pulumi config set protect false` stores `"false"`. */
 export function flag() {
   return z.preprocess((value) => (value === "true" ? true : value === "false" ? false : value), z.boolean());
 }

@@ -1,7 +1,7 @@
 import { isIP, isIPv4, isIPv6 } from "node:net";
 import { SECOND, unboundedDuration } from "./go-values";
 
-/** Formats of other projects, checked by the rules of those projects. */
+/** Formats defined by other projects, validated by those projects' rules. */
 
 const DNS_LABEL = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 const DNS_LABEL_LETTER_FIRST = /^[a-z]([-a-z0-9]*[a-z0-9])?$/;
@@ -50,7 +50,7 @@ export function isEmail(text: string): boolean {
   return /^[^\s@<>"(),:;[\]\\]+@[^\s@<>"(),:;[\]\\]+$/.test(text) && !/^\.|\.\.|\.@/.test(text);
 }
 
-/** The number that a Kubernetes quantity (`500m`, `8Gi`) stands for; undefined if the text is not a quantity. */
+/** The numeric value of a Kubernetes quantity (`500m`, `8Gi`); undefined if the text is not a quantity. */
 export function quantityValue(text: string): number | undefined {
   const parts = QUANTITY.exec(text);
   if (!parts) return undefined;
@@ -72,13 +72,13 @@ const UNUSUAL_DURATION = /^[-+]|^0$|(?<!\d)\.|\.(?!\d)|\u03bc/;
 /** A Go duration (`2160h`, `1h30m`) in seconds; undefined if the text is not a Go duration. Go has no unit for days. */
 export function durationSeconds(text: string): number | undefined {
   const nanoseconds = UNUSUAL_DURATION.test(text) ? undefined : unboundedDuration(text);
-  // Whole seconds apart, because a double cannot hold the nanoseconds of a long duration exactly.
+  // Convert the whole seconds separately, because a double cannot hold the nanoseconds of a long duration exactly.
   return nanoseconds === undefined ? undefined : Number(nanoseconds / SECOND) + Number(nanoseconds % SECOND) / 1e9;
 }
 
 /** A Go duration in milliseconds. */
 export function milliseconds(duration: string): number {
-  // Without the error of the binary fraction: 0.07 s are 70.00000000000001 ms.
+  // Round off the floating-point error: 0.07 s would be 70.00000000000001 ms.
   return Number((durationSeconds(duration)! * 1000).toFixed(3));
 }
 

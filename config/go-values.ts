@@ -1,4 +1,6 @@
-/** Texts as Go's standard library and runtime read them. Each function returns undefined where Go returns an error. */
+/**
+ * Parses strings as Go's standard library and runtime do. Each function returns undefined where Go returns an error.
+ */
 
 export const MAX_INT64 = 2n ** 63n - 1n;
 
@@ -19,7 +21,7 @@ export function goBoolean(text: string): boolean | undefined {
 }
 
 export const SECOND = 10n ** 9n;
-/** Go takes both the micro sign and the Greek letter. */
+/** Go accepts both the micro sign and the Greek letter. */
 const NANOSECONDS: Record<string, bigint> = {
   ns: 1n,
   us: 1000n,
@@ -37,7 +39,7 @@ export function goDuration(text: string): bigint | undefined {
   return value !== undefined && BigInt.asIntN(64, value) === value ? value : undefined;
 }
 
-/** As `goDuration`, without Go's limit of 292 years. */
+/** Like `goDuration`, without Go's limit of 292 years. */
 export function unboundedDuration(text: string): bigint | undefined {
   const body = text.replace(/^[-+]/, "");
   if (body === "0") return 0n;

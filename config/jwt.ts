@@ -19,13 +19,13 @@ export const JWT_KEY = { folder: "/var/run/etcd/jwt", file: "key" } as const;
 
 export interface JwtSpec {
   secretName: string;
-  /** The entry of the Secret. */
+  /** The key within the Secret. */
   key: string;
   signMethod: (typeof SIGN_METHODS)[number];
   ttl: string;
 }
 
-/** The value of the flag `auth-token`. */
+/** The value of the `auth-token` flag. */
 export function tokenOptions({ signMethod, ttl }: JwtSpec): string {
   return `jwt,priv-key=${JWT_KEY.folder}/${JWT_KEY.file},sign-method=${signMethod},ttl=${ttl}`;
 }

@@ -12,7 +12,7 @@ export const METRICS_PORT = 2381;
 /** Serves the same metrics over TLS, with the settings of the client port. Open only with `monitoring.tls`. */
 export const METRICS_TLS_PORT = 2382;
 
-/** The ports of a member that no key can move. */
+/** The member ports that cannot be configured. */
 export function fixedPorts({ monitoring }: Pick<EtcdSpec, "monitoring">): number[] {
   return [CLIENT_PORT, PEER_PORT, METRICS_PORT, ...(monitoring?.tls ? [METRICS_TLS_PORT] : [])];
 }
@@ -32,17 +32,17 @@ export function memberName(spec: Pick<EtcdSpec, "name" | "hosts">, ordinal: numb
   return spec.hosts?.members[ordinal]?.name ?? `${spec.name}-${ordinal}`;
 }
 
-/** The name in a value that may have a token: `etcd-1` and `etcd-1/2026-01-01` name the same member. */
+/** Strips the optional token from a value: `etcd-1` and `etcd-1/2026-01-01` name the same member. */
 export function withoutToken(value: string): string {
   return value.split("/")[0]!;
 }
 
-/** What the cluster is to get its data from: a value of `backup.restore.snapshot`, or of `rollout.recover`. */
+/** The source to restore data from: the value of `backup.restore.snapshot` or `rollout.recover`. */
 export function dataSource({ backup, rollout }: Pick<EtcdSpec, "backup" | "rollout">): string | undefined {
   return backup?.restore?.snapshot ?? rollout.recover;
 }
 
-/** Whether such a value names a snapshot. Names of members do not end like that. */
+/** Whether a `dataSource` value names a snapshot. Member names never end in `.db`. */
 export function isSnapshot(value: string): boolean {
   return withoutToken(value).endsWith(".db");
 }
@@ -108,19 +108,19 @@ export function restoreJobName({ name }: Pick<EtcdSpec, "name">): string {
 }
 
 /**
- * The PersistentVolumeClaims for data on its way to the first member. The second one is for another trial while the first
- * has the only copy.
+ * The PVCs that stage data for the first member. The second PVC allows another attempt while the first holds the only
+ * copy.
  */
 export function recoveryClaimNames({ name }: Pick<EtcdSpec, "name">): [string, string] {
   return [`${name}-recovery`, `${name}-recovery-2`];
 }
 
-/** The PersistentVolumeClaim and the Job that show that a member can get a new volume. */
+/** The PVC and the Job that test whether a member can get a new volume. */
 export function volumeProbeName({ name }: Pick<EtcdSpec, "name">): string {
   return `${name}-probe`;
 }
 
-/** ConfigMap with the one-time requests that were carried out or declined. */
+/** ConfigMap that records the one-time requests that were applied or declined. */
 export function ledgerName({ name }: Pick<EtcdSpec, "name">): string {
   return `${name}-ledger`;
 }
@@ -130,7 +130,7 @@ export function migrationMarksName({ name }: Pick<EtcdSpec, "name">): string {
   return `${name}-migration`;
 }
 
-/** The PersistentVolumeClaim with the snapshots of the data. */
+/** The PVC that holds the snapshots. */
 export function backupClaimName({ name, backup }: Pick<EtcdSpec, "name" | "backup">): string {
   return backup?.volume && "claim" in backup.volume ? backup.volume.claim : `${name}-backups`;
 }
@@ -140,13 +140,13 @@ export function bootstrapName(spec: Pick<EtcdSpec, "name">): string {
   return `${spec.name}-bootstrap`;
 }
 
-/** ConfigMap with the CA certificates that members accept and that clients should trust, in the key `ca.crt`. */
+/** ConfigMap with the CA certificates that members accept and that clients should trust, under the `ca.crt` key. */
 export function trustBundleName(spec: Pick<EtcdSpec, "name">): string {
   return `${spec.name}-trust-bundle`;
 }
 
 /**
- * ConfigMap with a copy of the trust bundle. In the middle of an update, no other object may have the CAs of the
+ * ConfigMap with a copy of the trust bundle. During an update, it may be the only other object that has the CAs of the
  * certificates that members serve.
  */
 export function bundleCopyName(spec: Pick<EtcdSpec, "name">): string {
@@ -173,12 +173,14 @@ export function heldSecretName(spec: Pick<EtcdSpec, "name">): string {
   return `${spec.name}-server-held`;
 }
 
-/** A DNS name in the cluster's client certificates, by which `tls.client.allowedNames` admits them. It resolves to nothing. */
+/**
+ * A DNS name in the cluster's client certificates that lets them pass `tls.client.allowedNames`. It does not resolve.
+ */
 export function ownClientName(spec: Pick<EtcdSpec, "name" | "namespace">): string {
   return `client.${headlessServiceName(spec)}.${spec.namespace}.svc`;
 }
 
-/** The same with `tls.qualifiedNamesOnly`. */
+/** `ownClientName` for `tls.qualifiedNamesOnly`. */
 export function qualifiedClientName(spec: Identity): string {
   return `${ownClientName(spec)}.${spec.clusterDomain}`;
 }
@@ -192,7 +194,7 @@ export function qualifiedName(spec: Identity, name: string): string {
   return `${name}.${namespaceDomain(spec)}`;
 }
 
-/** A name that every source of certificates must put into those of the members, whatever their number. */
+/** A name that member certificates must contain, regardless of their source and of the cluster size. */
 export function ownMemberName(spec: Identity): string {
   return memberHost(spec, 0);
 }
@@ -202,17 +204,17 @@ export function admittedNames(spec: Identity, listed: string[]): string[] {
   return [...new Set([ownClientName(spec), ownMemberName(spec), ...listed])];
 }
 
-/** An issuer that the program creates, the Certificate of its CA, and the Secret of that. */
+/** Name of an issuer that the program creates, of its CA Certificate, and of that Certificate's Secret. */
 export function issuerName({ name, generation }: Pick<IssuerSpec, "name" | "generation">): string {
   return `${name}-ca-${generation}`;
 }
 
-/** The self-signed Issuer that signs such a CA. */
+/** The self-signed Issuer that signs the CA of `issuerName`. */
 export function rootIssuerName({ name }: Pick<IssuerSpec, "name">): string {
   return `${name}-root`;
 }
 
-/** The URL of the Service, unless the members are on hosts, and those of all members. */
+/** The Service URL (except on hosts) and the URLs of all members. */
 export function endpointsOf(spec: EtcdSpec): string[] {
   if (spec.service?.stableEndpoints) return [serviceUrl(spec)];
   const members = Array.from({ length: spec.replicas }, (_, ordinal) =>
@@ -221,7 +223,7 @@ export function endpointsOf(spec: EtcdSpec): string[] {
   return spec.hosts ? members : [serviceUrl(spec), ...members];
 }
 
-/** As `endpointsOf`, for clients that use HTTP instead of gRPC. */
+/** Like `endpointsOf`, for clients that use HTTP instead of gRPC. */
 export function httpEndpointsOf(spec: EtcdSpec): string[] {
   return endpointsOf(spec).map((url) => url.replace(/\d+$/, String(httpPortOf(spec))));
 }

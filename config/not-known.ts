@@ -1,12 +1,12 @@
-/** Stands for a value that a preview does not know. Most of these are names, such as that of a new bucket. */
+/** Placeholder for a value that is unknown during a preview. Most are names, such as the name of a new bucket. */
 export const NOT_KNOWN = "not-known-in-this-preview";
 
 export function hasUnknown(value: unknown): boolean {
   return JSON.stringify(value)?.includes(NOT_KNOWN) === true;
 }
 
-/** A line for people, with Pulumi's word for such a value. */
+/** Replaces the placeholder in a line with Pulumi's `[unknown]`. */
 export function showingUnknown(line: string): string {
-  // A long value may be cut off within it.
+  // A long value may be truncated in the middle of the placeholder.
   return line.replace(RegExp(`"?(${NOT_KNOWN}s?"?|not-known[a-z-]*(?=\\.{3}))`, "g"), "[unknown]");
 }

@@ -10,11 +10,11 @@ export interface ConfigProblem {
   rule: string;
   /** What to do about it, as an imperative sentence. */
   fix: string;
-  /** Set if an object does not exist yet. A program that creates the object itself may do so before the update needs it. */
+  /** Set if an object does not exist yet. The program may still create it before the update needs it. */
   missing?: true;
 }
 
-/** The config is refused. Carries every problem that was found, so that the user can fix all of them at once. */
+/** An invalid config. Carries every problem that was found, so that the user can fix them all at once. */
 export class ConfigError extends Error {
   override readonly name = "ConfigError";
 
@@ -33,19 +33,19 @@ export function problem(path: string, value: unknown, rule: string, fix: string)
   return { path: `etcd:${path}`, value, rule, fix };
 }
 
-/** For a value that has not passed its schema. Keys within it may be unknown, and their values may be credentials. */
+/** Omits a structured value that failed schema validation: it may have unknown keys that hold credentials. */
 export function withoutContents(found: ConfigProblem): ConfigProblem {
   return hasKeys(found.value) ? { ...found, value: undefined } : found;
 }
 
-/** Text counts if it looks like JSON, YAML or `KEY=value`. */
+/** A string counts if it looks like JSON, YAML or `KEY=value`. */
 function hasKeys(value: unknown): boolean {
   if (Array.isArray(value)) return value.some(hasKeys);
   if (typeof value === "string") return /["'\w]\s*(:\s|=)\s*\S|[{[].*:/s.test(value);
   return typeof value === "object" && value !== null && Object.keys(value).length > 0;
 }
 
-/** A problem without its place in the config. */
+/** A problem without its config path. */
 export type RuleAndFix = Pick<ConfigProblem, "rule" | "fix">;
 
 /** Throws `ConfigError` if there are problems. */
@@ -66,7 +66,7 @@ function withoutLogins(text: string): string {
   return text.replace(/(?<=:\/\/)[^\s"/:]*:[^\s"]*@/g, "[secret]@");
 }
 
-/** A certificate in PEM would hide the rest of the line. */
+/** A PEM certificate would drown out the rest of the line. */
 function shortened(text: string): string {
   return text.length > 120 ? `${text.slice(0, 100)}...` : text;
 }
@@ -76,7 +76,7 @@ export function keyPath(keys: readonly PropertyKey[]): string {
   return keys.reduce<string>(joinPath, "");
 }
 
-/** A key that has dots is put into brackets: `limits["nvidia.com/gpu"]`. */
+/** A key that contains dots goes in brackets: `limits["nvidia.com/gpu"]`. */
 export function joinPath(path: string, key: PropertyKey): string {
   if (typeof key === "number") return `${path}[${key}]`;
   const name = String(key);

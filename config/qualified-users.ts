@@ -2,13 +2,13 @@ import { qualifiedName } from "./names";
 import { applicationOf, ownCertificates } from "./source";
 import type { EtcdSpec } from "./types";
 
-/** etcd takes a common name as the user. `name` is one that `tls.qualifiedNamesOnly` has made of the user `short`. */
+/** etcd uses the common name as the user name. `name` is the user `short`, qualified by `tls.qualifiedNamesOnly`. */
 export interface QualifiedUser {
   name: string;
   short: string;
 }
 
-/** Without those that `auth.users` lists by their full name. */
+/** Excludes users that `auth.users` already lists by their full name. */
 export function qualifiedUsers(spec: EtcdSpec): QualifiedUser[] {
   if (!spec.tls?.qualifiedNamesOnly) return [];
   const listed = (spec.auth?.users ?? []).map(({ name }) => name);

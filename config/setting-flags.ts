@@ -3,7 +3,7 @@ import { tokenOptions } from "./jwt";
 import type { CorruptionCheckSpec, EtcdSpec } from "./types";
 import { isNewerMinor, minorOf } from "./versions";
 
-/** A flag that a setting stands for. */
+/** A flag derived from a setting. */
 export interface SettingFlag {
   /** Config key below `settings`, such as `autoCompaction.mode`. */
   key: string;
@@ -15,7 +15,7 @@ export interface SettingFlag {
 type FlagSpec = Pick<EtcdSpec, "settings" | "extraArgs" | "version" | "auth">;
 type Row = [key: string, flag: string, value: string | number | boolean | undefined];
 
-/** The flags for `settings`, by the names that they have in the spec's version of etcd. */
+/** The flags for `settings`, named as in the spec's etcd version. */
 export function settingFlags({ settings = {}, version }: Omit<FlagSpec, "extraArgs">): SettingFlag[] {
   const { autoCompaction, corruptionCheck = {} } = settings;
   const is35 = isNewerMinor("3.6", minorOf(version));

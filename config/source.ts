@@ -20,12 +20,12 @@ export function isSameCa(one: CaSpec, other: CaSpec): boolean {
 
 type WithLeaves = Pick<TlsSpec, "certificates" | "clients">;
 
-/** The certificates that exist separately, those of applications last. One that is the same as another is left out. */
+/** The distinct certificates, with application certificates last. Omits those that have `sameAs`. */
 export function ownCertificates(tls: WithLeaves | undefined): LeafSpec[] {
   return [...(tls?.certificates ?? []).filter(({ sameAs }) => sameAs === undefined), ...(tls?.clients ?? [])];
 }
 
-/** The certificate of an alias; undefined without TLS, or if there is none of that alias. */
+/** The certificate for an alias; undefined without TLS, or if there is no such certificate. */
 export function certificateOf<C extends { alias: LeafAlias }, L extends { alias: LeafAlias } = never>(
   tls: { certificates: C[]; clients?: L[] } | undefined,
   alias: LeafAlias,
@@ -45,7 +45,7 @@ export function applicationOf(alias: LeafAlias): string | undefined {
   return alias.startsWith(APPLICATION) ? alias.slice(APPLICATION.length) : undefined;
 }
 
-/** Names of the Secrets of `tls.clients`, by the names of the applications. */
+/** The Secret names of `tls.clients`, keyed by application name. */
 export function applicationSecrets({ tls }: { tls?: WithLeaves }): Record<string, string> {
   return Object.fromEntries((tls?.clients ?? []).map(({ alias, secretName }) => [applicationOf(alias), secretName]));
 }
@@ -55,7 +55,7 @@ export function roleOf(alias: LeafAlias): Alias {
   return applicationOf(alias) === undefined ? (alias as Alias) : "client";
 }
 
-/** Where the config has the settings of a certificate, for messages. */
+/** The config path of a certificate's settings, for messages. */
 export function leafPath(alias: LeafAlias): string {
   const application = applicationOf(alias);
   return application === undefined ? `tls.certificates[${alias}]` : `tls.clients[${application}]`;

@@ -4,13 +4,13 @@ import { bySimilarity, isMisspelt } from "./suggestion";
 
 /** Tells this package's keys from a project's own, which have the same prefix in the stack config. */
 export interface StackKeys {
-  /** Also true for what a component must refuse: a path that was set without `--path`, and a key with swapped letters. */
+  /** Also true for keys that a component must reject: a path set without `--path`, or a key with swapped letters. */
   isOurs(key: string): boolean;
-  /** The key that may be meant by one that is not ours. */
+  /** The key of ours that an unknown key may be a typo of. */
   similarTo(key: string): string | undefined;
 }
 
-/** `present`: the keys of the stack config, without their prefix. */
+/** `current`: the keys of the stack config, without their prefix. */
 export function stackKeys(current: string[]): StackKeys {
   const { clusterConfig, hostsConfig, issuerConfig, schemaOf } = schemas();
   const keysOf = (schema: z.ZodType): string[] => Object.keys(schemaOf(schema).properties ?? {});

@@ -1,11 +1,11 @@
 import { distance } from "fastest-levenshtein";
 
-/** The known names, the most similar one first. Upper and lower case are the same. */
+/** The known names, most similar first. Case-insensitive. */
 export function bySimilarity(name: string, known: readonly string[]): string[] {
   return [...known].sort((a, b) => difference(name, a) - difference(name, b));
 }
 
-/** `Did you mean ...?` if the name looks like a typing error, otherwise all choices. */
+/** `Did you mean ...?` if the name looks like a typo, otherwise all choices. */
 export function suggestion(
   wrong: string,
   known: readonly string[],
@@ -16,7 +16,7 @@ export function suggestion(
   return isTypingError ? `Did you mean \`${nearest}\`?` : otherwise;
 }
 
-/** Whether a name is so close to a known one that it can hardly be meant as another. */
+/** Whether a name is so close to a known one that it is almost certainly a typo. */
 export function isMisspelt(name: string, known: readonly string[]): boolean {
   return known.some((each) => difference(name, each) <= (name.length > 8 ? 2 : 1));
 }

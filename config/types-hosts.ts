@@ -1,14 +1,14 @@
-/** Where and how the members run on hosts. Part of the spec, because each member's service file depends on it. */
+/** Where and how the members run on hosts. Part of the spec, because each member's unit file depends on it. */
 export interface HostsSpec {
   /** One host per member, in the order of the members' ordinals. */
   members: HostSpec[];
   /** Path of the etcd binary on the hosts. */
   binary: string;
-  /** etcd's data directory. Cannot be changed once the cluster runs. */
+  /** etcd's data directory. Cannot be changed on a running cluster. */
   dataDir: string;
-  /** Folder of the certificates and of the engine's own files. Cannot be changed once the cluster runs. */
+  /** Directory for the certificates and the engine's own files. Cannot be changed on a running cluster. */
   configDir: string;
-  /** Name of the systemd unit, without its suffix. Cannot be changed once the cluster runs. */
+  /** Name of the systemd unit, without its suffix. Cannot be changed on a running cluster. */
   service: string;
   /** System user (and group) that etcd runs as; created if missing. */
   user: string;
@@ -25,17 +25,19 @@ export interface HostSpec {
   listenAddress: string;
 }
 
-/** How to reach the hosts. Not part of the spec: nothing on the hosts depends on it. Has paths of keys, never the keys. */
+/**
+ * How to reach the hosts. Not part of the spec: nothing on the hosts depends on it. Holds key paths, never the keys.
+ */
 export interface HostsAccess {
   hosts: HostAccess[];
-  /** The machines of the last update that are not among `hosts` any more. */
+  /** The machines from the previous update that are no longer in `hosts`. */
   former?: (HostAccess & { place: HostSpec })[];
   /** An etcd binary on this machine that is copied to the hosts. Absent: the hosts have a binary already. */
   upload?: { file: string; sha256: string };
-  /** Whether to take over members that somebody else has set up, or the owner from which to take them. */
+  /** Whether to adopt members that were set up by other means, or the owner to adopt them from. */
   adopt?: boolean | string;
   protect?: boolean;
-  /** Gives up the data that all hosts have lost. */
+  /** Accepts that all hosts have lost their data. */
   discardData?: string;
 }
 
@@ -44,7 +46,7 @@ export interface HostAccess extends SshAccess {
   name: string;
   /** SSH server through which the host is reached. Absent: directly. */
   jumpHost?: SshAccess;
-  /** Whether the machine is given up. */
+  /** Whether the machine is permanently gone. */
   gone?: boolean;
 }
 

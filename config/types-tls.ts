@@ -8,10 +8,10 @@ export interface IssuerRef {
 /** The purpose of a certificate. `metrics-exporter` exists only if the user lists it. */
 export type Alias = "server" | "peer" | "client" | "metrics-exporter";
 
-/** Tells the certificates of a cluster apart: an alias, or `client-<name>` for an entry of `tls.clients`. */
+/** Identifies a certificate within a cluster: an alias, or `client-<name>` for an entry of `tls.clients`. */
 export type LeafAlias = Alias | `client-${string}`;
 
-/** The source of a cluster's certificates: cert-manager, the cluster's own CA, or Secrets that are maintained elsewhere. */
+/** The source of a cluster's certificates: cert-manager, the cluster's own CA, or externally managed Secrets. */
 export type CertificateSource = "issuer" | "ca" | "secrets";
 
 /** Exactly one of `issuerRef`, `ca` and `secrets` is present. */
@@ -23,14 +23,17 @@ export interface TlsSpec {
   secrets?: GivenSecrets;
   /** The certificates of the cluster, in the order server, peer, client, metrics-exporter. */
   certificates: CertificateSpec[];
-  /** The certificates of applications; absent if there are none. */
+  /** Application certificates; absent if there are none. */
   clients?: LeafSpec[];
-  /** The entries of `tls.clients` that say how they get new files, or add metadata to their Secret; absent if there are none. */
+  /**
+   * The `tls.clients` entries that say how they pick up new files, or that add Secret metadata; absent if there are
+   * none.
+   */
   applications?: ApplicationSpec[];
   trustBundle?: AddedMetadata;
-  /** Whether certificates go without localhost, short names, the wildcard and loopback addresses. */
+  /** Whether certificates omit localhost, short names, the wildcard and loopback addresses. */
   qualifiedNamesOnly?: true;
-  /** Whether a change of the CA stops while members trust both CAs and serve the old server certificate. */
+  /** Whether a CA rotation pauses while members trust both CAs and serve the old server certificate. */
   pauseCAChange?: true;
   /** A token of the user's choice: each new value reissues every certificate once. */
   rotate?: string;
@@ -41,21 +44,21 @@ export interface TlsSpec {
   trustedCAs: TrustedCa[];
   /** Absent: etcd's default. */
   minVersion?: TlsVersion;
-  /** Suites for TLS 1.2, in Go's names. Empty: Go's own selection. */
+  /** TLS 1.2 cipher suites, by their Go names. Empty: Go's defaults. */
   cipherSuites: string[];
   /** Whether members restart after every reissue and rotation, or only if they cannot load a change without a restart. */
   restartPolicy: "IfRequired" | "Always";
 }
 
-/** Apart from the application's certificate, because a change of it reissues nothing. */
+/** Kept separate from the application's certificate, because changing these settings reissues nothing. */
 export interface ApplicationSpec extends AddedMetadata {
   alias: LeafAlias;
-  /** Such as `deployment/storefront`. */
+  /** Workloads to restart, such as `deployment/storefront`. */
   restart?: string[];
   reloads?: true;
 }
 
-/** What the config adds to an object. Neither map is empty. */
+/** Labels and annotations that the config adds to an object. A map that is present is never empty. */
 export interface AddedMetadata {
   labels?: Record<string, string>;
   annotations?: Record<string, string>;
@@ -67,13 +70,13 @@ export type TlsVersion = "TLS1.2" | "TLS1.3";
 export interface ClientTlsSpec {
   /** Whether clients need a certificate. With `none`, any client can connect. */
   auth: "required" | "verify" | "none";
-  /** Whether port 2379 serves plaintext in addition to TLS. While true, the client port stays at the stage `bridge`. */
+  /** Whether port 2379 serves plaintext in addition to TLS. While true, the client port stays at the `bridge` stage. */
   alsoPlaintext: boolean;
-  /** Names that are admitted besides those of the cluster's own certificates, sorted. Absent: every name. */
+  /** Names admitted in addition to those in the cluster's own certificates, sorted. Absent: any name. */
   allowedNames?: string[];
 }
 
-/** What describes the CA of an issuer that the program creates in cert-manager. */
+/** The CA settings of a cert-manager issuer that the program creates. */
 export interface IssuerSettings {
   commonName: string;
   subject: SubjectSpec;
@@ -82,21 +85,21 @@ export interface IssuerSettings {
   duration: string;
   /** Each new number creates a new CA, and a new issuer. */
   generation: number;
-  /** The issuer that signs the CA. Absent: it signs itself. */
+  /** The issuer that signs the CA. Absent: the CA is self-signed. */
   issuerRef?: IssuerRef;
 }
 
-/** Such an issuer, and where it is. */
+/** An issuer that the program creates, with its name and location. */
 export interface IssuerSpec extends IssuerSettings {
-  /** The names of its objects begin with this. */
+  /** Name prefix of the issuer's objects. */
   name: string;
-  /** Of the CA, and of an Issuer. */
+  /** Namespace of the CA, and of the issuer if `kind` is `Issuer`. */
   namespace: string;
   kind: "Issuer" | "ClusterIssuer";
   commonMetadata?: AddedMetadata;
 }
 
-/** CA certificates, as PEM text or in an object of the cluster's namespace. */
+/** CA certificates, as PEM text or in an object in the cluster's namespace. */
 export type TrustedCa =
   | { pem: string }
   | { configMap: { name: string; key: string } }
@@ -121,7 +124,7 @@ export interface KeySpec {
   size?: number;
 }
 
-/** Names of Secrets in the cluster's namespace that are maintained elsewhere, with `tls.crt`, `tls.key` and `ca.crt`. */
+/** Names of externally managed Secrets in the cluster's namespace, each with `tls.crt`, `tls.key` and `ca.crt`. */
 export type GivenSecrets = Partial<Record<Alias, string>>;
 
 export interface CertificateSpec extends LeafSpec {
@@ -130,12 +133,12 @@ export interface CertificateSpec extends LeafSpec {
 
 export interface LeafSpec {
   alias: LeafAlias;
-  /** Only with the source `issuer`. */
+  /** Set only if the source is `issuer`. */
   issuerRef?: IssuerRef;
-  /** Set if this certificate is the same as another one: the client uses the server's. */
+  /** Set if the client uses the server certificate instead of its own. */
   sameAs?: "server";
   secretName: string;
-  /** Empty: the certificate has none. */
+  /** Empty: no common name. */
   commonName: string;
   subject: SubjectSpec;
   /**

@@ -13,14 +13,14 @@ export type * from "./types-tls";
  * field.
  */
 export interface EtcdSpec {
-  /** The set of defaults that the other fields already have. Absent: the first. */
+  /** The set of defaults that has been applied to the other fields. Absent: the first set. */
   defaults?: 2;
   /** Name of the cluster, its workload and its client Service. DNS label, at most 52 characters. */
   name: string;
   namespace: string;
   /** Whether the program creates the namespace. If not, the namespace must exist. */
   createNamespace: boolean;
-  /** Number of members. Cannot be changed once the cluster runs. */
+  /** Number of members. */
   replicas: number;
   /** etcd version, such as `3.7.3`. Decides which flags are valid, and from which versions an update is possible. */
   version: string;
@@ -28,16 +28,19 @@ export interface EtcdSpec {
   imagePullPolicy: "IfNotPresent" | "Always" | "Never";
   workload: WorkloadSpec;
   storage: StorageSpec;
-  /** Absent: no additions to the members' PersistentVolumeClaims. */
+  /** Labels and annotations for the members' PVCs. Absent: none. */
   claims?: ClaimsSpec;
   /** Added to every object. */
   commonMetadata?: AddedMetadata;
-  /** What the claim template of a live workload has in the place of `commonMetadata`. Only the engine sets it, and never stores it. */
+  /**
+   * Replaces `commonMetadata` in the volume claim template of a live workload. Set only by the engine, and never
+   * stored.
+   */
   claimTemplate?: AddedMetadata;
   resources: ResourcesSpec;
   /** Absent: no additions to the members' pods. */
   pod?: PodSpec;
-  /** Absent: Services of type ClusterIP without additions, and none for single members. */
+  /** Absent: plain ClusterIP Services, and no per-member Services. */
   service?: ServiceSpec;
   /** Absent: no NetworkPolicy. */
   networkPolicy?: NetworkPolicySpec;
@@ -56,12 +59,12 @@ export interface EtcdSpec {
   /** Absent: requests to members have no user name; with TLS, the client certificate names the user. */
   auth?: AuthSpec;
   jobs?: JobsSpec;
-  /** Absent: no maintenance is asked for. */
+  /** Absent: no maintenance is requested. */
   maintenance?: MaintenanceSpec;
-  /** Absent: the cluster begins with data of its own. */
+  /** Absent: the cluster does not migrate data from another StatefulSet. */
   migrate?: MigrationSpec;
   rollout: RolloutSpec;
-  /** Present: the members are systemd services on these hosts, without Kubernetes. */
+  /** If set, the members are systemd services on these hosts, without Kubernetes. */
   hosts?: HostsSpec;
   /**
    * Part of the pod template, so that a new value restarts the members. Derived from `rollout.restart`, and with
@@ -72,19 +75,19 @@ export interface EtcdSpec {
 
 /** etcd's own authentication, and the etcd user for requests to the members. */
 export interface AuthSpec {
-  /** Secret of any type in the cluster's namespace: `username`, `password`. */
+  /** A Secret of any type in the cluster's namespace, with the `username` and `password` keys. */
   secretName: string;
-  /** Whether etcd demands a user of every client. Absent: that stays as it is. */
+  /** Whether etcd requires every client to authenticate. Absent: the current setting is left unchanged. */
   enabled?: boolean;
   /** Absent: simple tokens. */
   jwt?: JwtSpec;
   users?: UserSpec[];
 }
 
-/** A user of etcd that the config maintains, with a role of the same name. */
+/** An etcd user that the config manages, with a role of the same name. */
 export interface UserSpec {
   name: string;
-  /** As in `AuthSpec`. Absent: the user shows a client certificate with its name as the common name. */
+  /** As in `AuthSpec`. Absent: the user presents a client certificate with its name as the common name. */
   secretName?: string;
   permissions: PermissionSpec[];
 }
@@ -96,9 +99,9 @@ export interface PermissionSpec {
   key?: string;
 }
 
-/** Another StatefulSet whose etcd the cluster takes over: the new members join it, and the old ones leave. */
+/** A migration from an existing etcd StatefulSet: the new members join its cluster, and the old ones leave. */
 export interface MigrationSpec {
-  /** Its name. It is in the cluster's namespace. */
+  /** Name of the old StatefulSet, which is in the cluster's namespace. */
   statefulSet: string;
   /** Absent: the old members stay in the cluster. */
   removeOld?: true;
@@ -110,11 +113,11 @@ export interface JobsSpec
   resources?: Partial<EtcdSpec["resources"]>;
 }
 
-/** Work on the members' databases. */
+/** Maintenance of the members' databases. */
 export interface MaintenanceSpec {
   /** A token of the user's choice: each new value compacts the history and defragments every member once. */
   defragment?: string;
-  /** Every update defragments the members whose files have at least this size, and more than this share free. */
+  /** Every update defragments members whose database is at least `minSize` and more than `freePercent` free. */
   defragmentAbove?: { freePercent: number; minSize: string };
   /** Number of revisions that a compaction keeps. */
   keepRevisions?: number;
@@ -133,7 +136,7 @@ export interface StorageSpec {
   className?: string;
 }
 
-/** Not a part of `StorageSpec`, which Kubernetes fixes when the workload is created. */
+/** PVC metadata. Not part of `StorageSpec`, which Kubernetes makes immutable when the workload is created. */
 export interface ClaimsSpec {
   labels?: Record<string, string>;
   annotations?: Record<string, string>;
@@ -144,7 +147,7 @@ export interface ResourcesSpec {
   limits: Record<string, string>;
 }
 
-/** Settings of etcd itself, as the user wrote them. An absent one has etcd's default. */
+/** etcd's own settings, as the user wrote them. An absent setting uses etcd's default. */
 export interface SettingsSpec {
   /** Absent: the client port serves HTTP as well as gRPC. */
   httpPort?: number;
@@ -155,7 +158,7 @@ export interface SettingsSpec {
   autoCompaction?: { mode: "periodic" | "revision"; retention: string };
   /** Number of writes between two snapshots. */
   snapshotCount?: number;
-  /** Go durations of whole milliseconds. */
+  /** Go durations in whole milliseconds. */
   heartbeatInterval?: string;
   electionTimeout?: string;
   logLevel?: string;
@@ -168,9 +171,9 @@ export interface SettingsSpec {
 
 /** Checks that all members have the same data. */
 export interface CorruptionCheckSpec {
-  /** Present: a member checks its data before it serves. */
+  /** If set, a member checks its data before it starts serving. */
   initial?: true;
-  /** Go durations between two checks by the leader. Absent: no such checks. */
+  /** Intervals between the leader's checks, as Go durations. Absent: that check is off. */
   compactHashInterval?: string;
   interval?: string;
 }
@@ -178,7 +181,7 @@ export interface CorruptionCheckSpec {
 /** An object of the Kubernetes API, as the user wrote it. */
 type KubernetesFields = Record<string, unknown>;
 
-/** Additions to the members' pods. The fields have the names of the Kubernetes API, except `sidecars` (`containers`). */
+/** Additions to the members' pods. Fields are named as in the Kubernetes API, except `sidecars` (`containers`). */
 export interface PodSpec {
   /** Absent: `read`. */
   liveness?: Liveness;
@@ -193,31 +196,31 @@ export interface PodSpec {
   imagePullSecrets?: { name: string }[];
   serviceAccountName?: string;
   automountServiceAccountToken?: boolean;
-  /** `null` removes a field of the default. */
+  /** `null` removes a default field. */
   securityContext?: KubernetesFields;
   initContainers?: KubernetesFields[];
   sidecars?: KubernetesFields[];
   volumes?: KubernetesFields[];
-  /** Further fields of the pod spec. */
+  /** Additional pod spec fields. */
   spec?: KubernetesFields;
 }
 
 /**
- * Settings of the client Service and of the members' own Services, by their names in the Kubernetes API. The headless
- * Service has only the IP families.
+ * Settings for the client Service and the per-member Services, named as in the Kubernetes API. Only the IP families
+ * apply to the headless Service.
  */
 export interface ServiceSpec {
   /** Absent: `ClusterIP`. */
   type?: "NodePort" | "LoadBalancer";
-  /** Whether each member has a Service of its own. */
+  /** Whether each member has a dedicated Service. */
   perMember?: true;
-  /** Whether `endpoints` leaves the pods out. */
+  /** Whether `endpoints` omits the pod URLs. */
   stableEndpoints?: true;
   /** Whether each member has a Service for its peers. */
   stablePeers?: true;
   annotations?: Record<string, string>;
   labels?: Record<string, string>;
-  /** Of the client Service only. */
+  /** Applies only to the client Service. */
   nodePort?: number;
   loadBalancerClass?: string;
   loadBalancerSourceRanges?: string[];
@@ -230,11 +233,11 @@ export interface ServiceSpec {
 export interface NetworkPolicySpec {
   clients: KubernetesFields[];
   metrics: KubernetesFields[];
-  /** Absent: outgoing connections are neither allowed nor limited. */
+  /** Absent: the policy has no egress rules. */
   egress?: EgressSpec;
 }
 
-/** Where members and Jobs may connect to, besides the members. An absent list allows every destination. */
+/** Destinations that members and Jobs may connect to, besides the members. An absent list allows any destination. */
 export interface EgressSpec {
   dns?: KubernetesFields[];
   storage?: KubernetesFields[];
@@ -250,7 +253,7 @@ export interface MonitoringSpec {
 
 export interface PodMonitorSpec {
   labels?: Record<string, string>;
-  /** A duration of Prometheus, such as `30s`. Absent: the default of Prometheus. */
+  /** A Prometheus duration, such as `30s`. Absent: the Prometheus default. */
   interval?: string;
 }
 
@@ -268,61 +271,63 @@ export interface BackupSpec {
   volume?: BackupVolume | undefined;
   s3?: BucketSpec | undefined;
   remote?: RemoteSpec | undefined;
-  /** Only on hosts: the folder with the snapshots on each of them. */
+  /** Only on hosts: the snapshot directory on each host. */
   directory?: string | undefined;
   /** Whether an update that changes TLS or etcd's version takes a snapshot first. */
   before?: true | undefined;
   /** Absent: no snapshot is restored. */
   restore?: RestoreSpec | undefined;
-  /** Image with a shell, which deletes old snapshots; for a bucket, with rclone. */
+  /** Image that deletes old snapshots. It needs a shell and, for a bucket, rclone. */
   image: string;
 }
 
-/** The snapshot that becomes the data of the cluster. */
+/** The snapshot to restore the cluster from. */
 export interface RestoreSpec {
-  /** Its name, perhaps with `/` and a token. Each new value restores it once. */
+  /** The snapshot name, optionally followed by `/` and a token. Each new value restores it once. */
   snapshot: string;
-  /** Whether the present data may be deleted although no member answers, so that it cannot be saved. */
+  /** Whether the current data may be deleted even if it cannot be saved first, because no member responds. */
   discard?: true | undefined;
   /** Absent: where the cluster keeps its own snapshots. */
   from?: SnapshotPlace | undefined;
 }
 
-/** Where a snapshot is read: a PersistentVolumeClaim, a bucket or a remote. */
+/** Where to read a snapshot from: a PVC, a bucket or a remote. */
 export interface SnapshotPlace {
   claim?: string | undefined;
   s3?: BucketSpec | undefined;
   remote?: RemoteSpec | undefined;
-  /** Image with a shell; for a bucket, with rclone. */
+  /** Image with a shell and, for a bucket, rclone. */
   image: string;
 }
 
-/** Which snapshots are kept: a number of them, or those up to an age, as a Go duration. */
+/** Which snapshots are kept: by count, or by maximum age as a Go duration. */
 export type RetentionSpec = { count: number } | { age: string };
 
-/** An existing PersistentVolumeClaim, or what is needed to create one. An absent class is the default class. */
+/** An existing PVC, or the settings for a new one. Without `class`, the default StorageClass is used. */
 export type BackupVolume = { claim: string } | { size: string; class?: string | undefined };
 
-/** A bucket of S3, or of storage with the same API. */
+/** A bucket in S3 or in S3-compatible storage. */
 export interface BucketSpec {
   bucket: string;
-  /** Path in the bucket, without slashes at its ends. */
+  /** Path in the bucket, without leading or trailing slashes. */
   prefix: string;
   /** URL of the storage. Absent: AWS. */
   endpoint?: string | undefined;
   region?: string | undefined;
-  /** In rclone's spelling. Absent: it follows from `endpoint`. */
+  /** The provider's name in rclone. Absent: derived from `endpoint`. */
   provider?: string | undefined;
   ca?: StorageCa | undefined;
-  /** Secret with environment variables for rclone, such as `AWS_ACCESS_KEY_ID`. Absent: the pod has an identity of its own. */
+  /**
+   * Secret with environment variables for rclone, such as `AWS_ACCESS_KEY_ID`. Absent: the pod uses its own identity.
+   */
   secretName?: string | undefined;
   /** ServiceAccount of the pods that take snapshots. Absent: the default one. */
   serviceAccountName?: string | undefined;
 }
 
-/** Any storage that rclone knows. */
+/** Any storage that rclone supports. */
 export interface RemoteSpec {
-  /** Such as `azure:container/folder`. */
+  /** An rclone path, such as `azure:container/folder`. */
   path: string;
   /** Secret with `rclone.conf`. */
   secretName: string;
@@ -330,28 +335,28 @@ export interface RemoteSpec {
   serviceAccountName?: string | undefined;
 }
 
-/** Where the CA of a storage's certificate is. Exactly one is set. */
+/** Where to find the CA of the storage server's certificate. Exactly one field is set. */
 export interface StorageCa {
   configMap?: { name: string; key: string } | undefined;
   secret?: { name: string; key: string } | undefined;
 }
 
 export interface RolloutSpec {
-  /** Longest duration of one step (the restart of a member, or the checks before it), in seconds. */
+  /** Timeout for one step (the restart of a member, or the checks before it), in seconds. */
   stepTimeoutSeconds: number;
-  /** Longest wait for cert-manager to issue a certificate, in seconds. Absent: `stepTimeoutSeconds`. */
+  /** Timeout for cert-manager to issue a certificate, in seconds. Absent: `stepTimeoutSeconds`. */
   issueTimeoutSeconds?: number;
-  /** Longest wait for another update of the same cluster to end, in seconds. Absent: `stepTimeoutSeconds`. */
+  /** How long to wait for another update of the same cluster to finish, in seconds. Absent: `stepTimeoutSeconds`. */
   lockTimeoutSeconds?: number;
-  /** Checks of a member's next pod that only warn. */
+  /** Checks on a member's next pod that only warn instead of failing the update. */
   skipChecks?: CheckName[] | undefined;
   /** A token of the user's choice: each new value restarts the members one at a time. */
   restart?: string;
   /** The member to replace: its name, or its name, `/` and a token. Each new value replaces it once. */
   replace?: string;
   /**
-   * The member whose data the cluster continues with after it has lost most of its volumes: its name, perhaps with `/` and a
-   * token. Each new value does this once.
+   * The member to recover the cluster from after most volumes are lost: its name, optionally followed by `/` and a
+   * token. Each new value recovers once.
    */
   recover?: string;
 }

@@ -62,7 +62,7 @@ export function fixOf({ since, fixed }: EtcdBug, version: string): string | unde
   return since === undefined || isAtLeast(version, since) ? fix : undefined;
 }
 
-/** The releases through which an etcd that is too old gets to a supported one. */
+/** The upgrade path from an etcd version that is too old to a supported one. */
 export function upgradesToSupported(version: string): string[] {
   const oldest = minorOf(OLDEST_VERSION);
   const steps = minorsBetween(minorOf(version), oldest);
@@ -92,14 +92,16 @@ export function jumpProblem(from: string, to: string): RuleAndFix | undefined {
   };
 }
 
-/** The release to which a cluster must be updated before members can be added; undefined if its version will do. */
+/**
+ * The release that a cluster must be upgraded to before members can be added; undefined if its version is sufficient.
+ */
 export function promotionFloor(version: string): string | undefined {
   const bugs = Object.values(ETCD_BUGS).flat();
   const fixes = bugs.flatMap((bug) => (bug.losesPromotion && fixOf(bug, version)) ?? []);
   return fixes.find((fix) => fixes.every((other) => isAtLeast(fix, other)));
 }
 
-/** Why members are not added to a cluster with an earlier release. */
+/** Why members are not added to a cluster that runs a release below `promotionFloor`. */
 export function promotionRisk(version: string): string {
-  return `${version} may forget after a restart that a new member has a vote`;
+  return `${version} may forget after a restart that a new member was promoted`;
 }

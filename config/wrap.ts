@@ -5,17 +5,17 @@ const WIDTH = 96;
 export const PROGRAMS =
   "kubectl|helm|cmctl|pulumi|etcdctl|etcdutl|systemctl|journalctl|ssh|ssh-key\\w+|openssl|keytool|rclone";
 
-/** A message has a command in backticks, or alone in parentheses. */
+/** Commands appear in backticks, or alone in parentheses. */
 const COMMAND = `\`((?:${PROGRAMS}) [^\`]*)\`|\\(((?:${PROGRAMS}) [^()]*)\\)`;
 const WORD = new RegExp(` *(?:${COMMAND}|\`[^\`]*\`|\\S)+`, "g");
 const PUNCTUATED_COMMAND = new RegExp(`^ *\\(?(?:${COMMAND})[).,;:]*$`);
 
 /**
- * Breaks a line between words, and outside of backticks if it can. A command is never broken: one that is too long gets a line
- * without anything else, so that it can be pasted. `taken`: what Pulumi prints before the first word.
+ * Wraps a line between words, outside backticks where possible. A command is never split: a long one gets its own line,
+ * so that it can be pasted. `taken`: the width of what Pulumi prints before the first word.
  */
 export function wrap(line: string, taken = 0): string {
-  // The rest of a table's row stays in its column.
+  // Continuation lines of a table row stay in their column.
   const indent = " ".repeat(/^ +\w+ {2,}/.exec(line)?.[0].length ?? line.search(/\S|$/) + 4);
   const isTooLong = (word: string): boolean => indent.length + word.trim().length > WIDTH;
   const words = (line.match(WORD) ?? []).flatMap((word) =>

@@ -20,7 +20,7 @@ function conditionsOf(spec: EtcdSpec, hasAuth: boolean): Record<Condition, boole
   };
 }
 
-/** Whether a config is meant for authentication; undefined if it does not tell, because users may be managed by hand. */
+/** Whether the config expects authentication; undefined if unclear, because users may be managed by hand. */
 export function configuredAuth({ auth, extraArgs }: EtcdSpec): boolean | undefined {
   if (auth) return auth.enabled !== false;
   return "auth-token" in extraArgs || undefined;

@@ -1,7 +1,7 @@
 /** The newest patch release of each supported minor release, up to which the table is complete. */
 export const NEWEST_PATCHES: readonly string[] = ["3.5.37", "3.6.18", "3.7.5"];
 
-/** What a cluster must have or do for a bug to affect it. Updates never do what `manual` stands for. */
+/** What a cluster must have or do for a bug to affect it. `manual`: an action that updates never perform. */
 export type Condition = "members" | "auth" | "tls" | "defragment" | "http-port" | "crl" | "manual";
 
 export interface EtcdBug {
@@ -9,7 +9,10 @@ export interface EtcdBug {
   effect: string;
   /** The advisory's ID. */
   advisory?: string;
-  /** Pull requests of etcd-io/etcd. Without these and an advisory, the fix was read in the source of the releases. */
+  /**
+   * Pull requests in etcd-io/etcd. With neither these nor an advisory, the fix was found by reading the release
+   * sources.
+   */
   pulls?: number[];
   /** The first affected release. Absent: it is older than every supported one, or not known. */
   since?: string;
@@ -21,7 +24,7 @@ export interface EtcdBug {
   losesPromotion?: true;
 }
 
-/** etcd's serious bugs by kind. A warning has room for a few, so the gravest come first. */
+/** Serious etcd bugs by category. A warning lists only a few, so the most severe come first. */
 export const ETCD_BUGS: Readonly<Record<string, readonly EtcdBug[]>> = {
   "Lost or inconsistent data": [
     {

@@ -7,27 +7,27 @@ import type { EtcdBug } from "./table";
 
 export const BUGS_PAGE = "docs/reference/etcd-bugs.md";
 
-/** How many bugs a warning describes. Of the others, it has the advisories and the number. */
+/** How many bugs a warning describes. For the rest, it gives only the advisories and a count. */
 const DESCRIBED = 4;
 
-/** What is known of a cluster besides its config. */
+/** Facts about a cluster that are not in its config. */
 export interface BugFacts {
-  /** The release that members run after the update. Default: that of the config. */
+  /** The release that members run after the update. Default: the configured release. */
   version?: string;
   /** Whether etcd's authentication is on. */
   hasAuth?: boolean | undefined;
   /** On hosts: the oldest release that is installed at the path of the binary. */
   installed?: string | undefined;
-  /** On hosts: whether the binary is that of `binary.file`. */
+  /** On hosts: whether the binary was copied from `binary.file`. */
   isCopied?: boolean | undefined;
 }
 
-/** The release that a config asks for. The image decides, if its tag has a version. */
+/** The configured release. A version in the image tag takes precedence. */
 export function configuredVersion({ image, version }: EtcdSpec): string {
   return versionInTag(image) ?? version;
 }
 
-/** The warning of the known bugs that affect a config; undefined if there are none. */
+/** A warning about the known bugs that affect a config; undefined if there are none. */
 export function bugWarning(spec: EtcdSpec, facts: BugFacts = {}): ConfigProblem | undefined {
   const { version = configuredVersion(spec), hasAuth } = facts;
   const bugs = bugsOf(version, spec, hasAuth);
@@ -36,7 +36,7 @@ export function bugWarning(spec: EtcdSpec, facts: BugFacts = {}): ConfigProblem 
   const count = bugs.length === 1 ? "a known bug that affects" : "known bugs that affect";
   const rule = `etcd ${version} has ${count} this config: ${listed(bugs)} (${BUGS_PAGE})`;
   if (spec.hosts) return problem("binary", undefined, rule, fixOnHosts(spec, target, facts));
-  // The spec does not tell the default image from the same one that is written out.
+  // The spec cannot distinguish the default image from the same image set explicitly.
   return spec.image === `quay.io/coreos/etcd:v${spec.version}`
     ? problem("version", undefined, rule, `Set etcd:version to ${target}, and remove etcd:image if it is set`)
     : problem("image", undefined, rule, `Set etcd:image to an image of etcd ${target}, and etcd:version to ${target}`);
@@ -53,7 +53,7 @@ function listed(bugs: EtcdBug[]): string {
   return `${described.join("; ")}; and ${others.length} more${including}`;
 }
 
-/** On hosts, `version` installs nothing, and a binary that is replaced at its path restarts nobody. */
+/** On hosts, `version` installs nothing, and replacing the binary in place restarts no member. */
 function fixOnHosts({ hosts }: EtcdSpec, target: string, { installed, isCopied }: BugFacts): string {
   const restart = "etcd:rollout.restart to a new value";
   if (isCopied)

@@ -11,7 +11,10 @@ export interface Access {
   warnings: string[];
 }
 
-/** Empty unless the update adds or removes TLS, or changes its issuer or whom it admits: the preview of a settled stack stays quiet. */
+/**
+ * Empty unless the update adds or removes TLS, or changes the issuer or who is admitted, so that an unchanged stack
+ * previews quietly.
+ */
 export function accessAfter(old: EtcdSpec | undefined, next: EtcdSpec): Access {
   const { tls } = next;
   if (!tls)
@@ -36,7 +39,7 @@ export function accessAfter(old: EtcdSpec | undefined, next: EtcdSpec): Access {
   };
 }
 
-/** Another source has other default names, so nobody needs to have asked for this. */
+/** Each certificate source has its own default Secret names, so the user may not expect the rename. */
 function renamedSecrets(old: TlsSpec, next: TlsSpec): string[] {
   const pause =
     "To keep them connected, set `etcd:tls.pauseCAChange: true` in this update, move them, and remove the key in a second update";
@@ -51,7 +54,7 @@ function renamedSecrets(old: TlsSpec, next: TlsSpec): string[] {
   });
 }
 
-/** The limit is a default that depends on other keys, and can go with a change of these. */
+/** The peer restriction is a default that depends on other keys, so changing those keys can remove it. */
 function lostPeerLimit({ tls: old, defaults }: EtcdSpec, next: EtcdSpec): string[] {
   const { tls } = next;
   if (!old?.peer || !tls || tls.peer) return [];
@@ -65,7 +68,7 @@ function lostPeerLimit({ tls: old, defaults }: EtcdSpec, next: EtcdSpec): string
   return cause ? [`${cause}, port 2380 no longer admits only members. ${fix}`] : [];
 }
 
-/** What stops clients that speak HTTP and not gRPC. */
+/** Settings that break clients that use HTTP instead of gRPC. */
 function gatewayWarnings({ tls, auth }: EtcdSpec): string[] {
   const gateway = "etcd's HTTP gateway (/v3/..., which APISIX and Patroni use)";
   if (tls?.client.allowedNames)
@@ -77,7 +80,7 @@ function gatewayWarnings({ tls, auth }: EtcdSpec): string[] {
   ];
 }
 
-/** The client port admits by a DNS name, which the metrics port then compares with the caller's address. */
+/** The client port admits clients by DNS name, and the metrics port checks that name against the caller's address. */
 function metricsWarnings({ tls, monitoring }: EtcdSpec): string[] {
   if (!tls?.client.allowedNames || !monitoring?.tls) return [];
   return [
@@ -123,7 +126,7 @@ function sharedIssuerWarnings({ auth, extraArgs }: EtcdSpec, tls: TlsSpec): stri
   ];
 }
 
-/** Applications whose certificates name a user that the config does not have. */
+/** Applications whose certificates name a user that is not in the config. */
 function withoutUser(spec: EtcdSpec): string[] {
   const { auth, tls } = spec;
   if (!auth?.enabled || !auth.users) return [];

@@ -4,7 +4,7 @@ import type { EtcdSpec, LeafAlias, LeafSpec, TlsSpec } from "../types";
 import { isRotation } from "./kinds";
 import { source } from "./lines";
 
-/** What the config says about a certificate. Of one that the user provides, it knows only where it comes from. */
+/** What the config says about a certificate. For a user-supplied certificate, only the source is known. */
 interface Facts {
   issuer?: string;
   names?: string[];
@@ -12,17 +12,20 @@ interface Facts {
   lifetime?: string;
 }
 
-/** Of a certificate that comes or goes. Changes of names are listed in full. */
+/** Names shown for an added or removed certificate. Changed names are listed in full. */
 const MAX_NAMES = 3;
 
-/** A table of the certificates that change, old beside new; empty if none does, and on hosts, whose spec does not tell. */
+/**
+ * A before/after table of the changed certificates; empty if none change, and on hosts, where the spec lacks the
+ * details.
+ */
 export function certificateLines(old: EtcdSpec, next: EtcdSpec): string[] {
   const rotates = old.tls !== undefined && isRotation(old, next);
   const aliases = new Set([next, old].flatMap(({ tls }) => ownCertificates(tls).map(({ alias }) => alias)));
   const changed = [...aliases]
     .map((alias) => ({ alias, before: factsOf(old.tls, alias), after: factsOf(next.tls, alias) }))
     .filter(({ before, after }) => rotates || JSON.stringify(before) !== JSON.stringify(after));
-  // With tls.ca, keys are resources of their own, which outlive a new certificate.
+  // With tls.ca, keys are separate resources that survive a reissue.
   const getsNewKey = (alias: LeafAlias): boolean =>
     (rotates || !next.tls?.ca) && certificateOf(next.tls, alias)?.privateKey.rotationPolicy === "Always";
   const rows = (["issuer", "names", "key", "lifetime"] as const).flatMap((field) => {
@@ -44,7 +47,7 @@ export function certificateLines(old: EtcdSpec, next: EtcdSpec): string[] {
   return [`Certificates: ${changed.map(({ alias }) => alias).join(", ")}`, ...rows];
 }
 
-/** The names by which clients can no longer verify the server. */
+/** The names that clients can no longer use to verify the server. */
 export function lostServerNames(old: EtcdSpec, next: EtcdSpec): string[] {
   const [before, after] = [old, next].map(({ tls }) => factsOf(tls, "server")?.names);
   return before && after ? without(before, after).filter((name) => !name.startsWith("CN=")) : [];

@@ -69,13 +69,13 @@ function changesTemplate(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[]):
   );
 }
 
-/** `pod.labels` may hide a common label, and a label may move from one key to the other. */
+/** `pod.labels` may override a common label, and a label may move between the two keys. */
 function reachesPods(old: EtcdSpec, next: EtcdSpec, change: FieldChange): boolean {
   const isMetadata = /^(commonMetadata|pod\.(labels|annotations))\b/.test(change.path);
   return isMetadata ? !isDeepStrictEqual(podMetadata(old), podMetadata(next)) : isTemplateChange(change);
 }
 
-/** The changed keys of the config that members need a restart for, two levels deep. */
+/** The changed config keys that require a restart, at most two levels deep. */
 export function restartingKeys(old: EtcdSpec, next: EtcdSpec): string[] {
   const hosts = hostChanges(old, next);
   const restartsAlways = [old, next].some(({ tls }) => tls?.restartPolicy === "Always");
@@ -101,7 +101,7 @@ function aliasesOf(spec: EtcdSpec): LeafAlias[] {
 function issued(kind: OperationKind, next: EtcdSpec, changes: FieldChange[]): LeafAlias[] {
   if (kind === "add" || kind === "rotate") return aliasesOf(next);
   if (kind !== "reissue" && kind !== "scale") return [];
-  // A new CA reissues every certificate. Another `renewBefore` alone creates no new CA.
+  // A new CA reissues every certificate. Changing only `renewBefore` does not create a new CA.
   if (changes.some(({ path }) => /^tls\.ca\b(?!\.renewBefore$)/.test(path))) return aliasesOf(next);
   return aliasesOf(next).filter((alias) =>
     changes

@@ -13,7 +13,7 @@ export function diffSpecs(old: EtcdSpec, next: EtcdSpec): FieldChange[] {
   return diffValues(comparable(old), comparable(next), "");
 }
 
-/** As plain JSON, with the defaults of settings that a spec from an older release does not have. */
+/** The spec as plain JSON, with defaults for settings that a spec from an older release lacks. */
 function comparable({ restartToken: _, ...spec }: EtcdSpec): unknown {
   const {
     client = DEFAULT_CLIENT,
@@ -32,7 +32,7 @@ function diffValues(old: unknown, next: unknown, path: string): FieldChange[] {
   if (!before || !after) return whole;
   const names = new Set([...before.keys(), ...after.keys()]);
   const changes = [...names].flatMap((name) => diffValues(before.get(name), after.get(name), join(path, name)));
-  // No field differs if an empty map was added or removed, or if a list has a new order. The order of variables matters,
+  // No field differs if an empty map was added or removed, or if a list was reordered. The order of variables matters,
   // because later ones may refer to earlier ones.
   return changes.length > 0 ? changes : whole;
 }
@@ -55,7 +55,7 @@ function join(path: string, name: string): string {
   return name.startsWith("[") ? path + name : joinPath(path, name);
 }
 
-/** Some fields of the spec have another name in the config. */
+/** The config key for a spec field. Some of them are named differently. */
 export function configKey(path: string): string {
   return path
     .replace(/^storage\.className$/, "storage.class")

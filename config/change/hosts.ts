@@ -22,7 +22,7 @@ export function hostChanges(old: EtcdSpec | undefined, next: EtcdSpec): HostChan
   };
 }
 
-/** The machines that have no member any more: those of removed hosts, and the former ones of moved hosts. */
+/** The machines that lose their member: removed hosts, and the old addresses of moved hosts. */
 export function droppedHosts(old: EtcdSpec | undefined, next: EtcdSpec): HostSpec[] {
   return (old?.hosts?.members ?? []).filter(
     ({ name, address }) => named(next.hosts!.members, name)?.address !== address,
@@ -37,7 +37,9 @@ function namesOf(hosts: HostSpec[]): string {
   return hosts.map(({ name }) => name).join(", ");
 }
 
-/** Whether a change only follows from hosts that come, go or move. Certificates have the names of all hosts. */
+/**
+ * Whether a change is only a result of adding, removing or moving hosts. Certificates contain the names of all hosts.
+ */
 export function followsHosts(changes: HostChanges, { path }: FieldChange): boolean {
   const all: HostSpec[] = Object.values(changes).flat();
   if (all.length === 0) return false;
@@ -56,7 +58,7 @@ export function hostLines(old: EtcdSpec, { added, removed, moved }: HostChanges)
   ];
 }
 
-/** The changes of the list that no update can make, or not together with the others. */
+/** Changes to the host list that are impossible, or that need a separate update. */
 export function* hostListProblems(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProblem> {
   const changes = hostChanges(old, next);
   const { added, removed, moved } = changes;
@@ -65,8 +67,8 @@ export function* hostListProblems(old: EtcdSpec, next: EtcdSpec): Iterable<Confi
   if (taken.length > 0) return yield* taken;
   for (const host of moved) yield* moveProblems(old, next, host);
   if (added.length > 0 && removed.length > 0 && !isRestore(old, next)) {
-    const rule = `cannot lose ${namesOf(removed)} and get ${namesOf(added)} in one update`;
-    const fix = "Make two updates. To give a member another machine, keep its name and set etcd:rollout.replace";
+    const rule = `cannot remove ${namesOf(removed)} and add ${namesOf(added)} in one update`;
+    const fix = "Make two updates. To move a member to another machine, keep its name and set etcd:rollout.replace";
     yield problem("hosts", undefined, rule, fix);
   }
   yield* combinationProblems(old, next);
@@ -77,11 +79,11 @@ export function* hostListProblems(old: EtcdSpec, next: EtcdSpec): Iterable<Confi
   }
 }
 
-/** That is a renamed host, or two that were swapped: the machine has the data of another member. */
+/** Detects a renamed host or two swapped hosts: the machine holds another member's data. */
 function* takenAddress(old: EtcdSpec, { name, address }: HostSpec): Iterable<ConfigProblem> {
   const other = old.hosts!.members.find((host) => host.address === address);
   if (!other) return;
-  const rule = `is the machine of the member ${other.name}, whose name cannot be changed once the cluster runs`;
+  const rule = `belongs to member ${other.name}, whose name cannot be changed on a running cluster`;
   yield problem(`hosts[${name}].address`, address, rule, `Set it back, so that ${other.name} has this address`);
 }
 
@@ -90,10 +92,10 @@ function* moveProblems(old: EtcdSpec, next: EtcdSpec, { name, address }: HostSpe
   if (replace !== old.rollout.replace && withoutToken(replace ?? "") === name) return;
   if (isRestore(old, next) && withoutToken(recover) !== name) return;
   const back = JSON.stringify(named(old.hosts!.members, name)!.address);
-  const rule = "cannot be changed by itself once the cluster runs: the member is registered with its address";
+  const rule = "cannot be changed on its own while the cluster is running: the member is registered with its address";
   const other =
     replace !== undefined && withoutToken(replace) !== name ? ` (it names ${withoutToken(replace)} now)` : "";
-  const fix = `Set it back to ${back}. To move the member to this machine, name ${name} in etcd:rollout.replace${other}, with a value that is new; one member in each update`;
+  const fix = `Set it back to ${back}. To move the member to this machine, name ${name} in etcd:rollout.replace${other}, with a new value; move one member per update`;
   yield problem(`hosts[${name}].address`, address, rule, fix);
 }
 
@@ -113,6 +115,6 @@ function* combinationProblems(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigPro
   if (admits && first !== next.hosts!.members[0]!.name) {
     const rule = `must begin with ${first}: with etcd:${admits}, the members know each other by this name`;
     const off = old.tls?.peer ? "set that key to false" : "remove that key";
-    yield problem("hosts", undefined, rule, `Keep ${first} first, or ${off} in an update before`);
+    yield problem("hosts", undefined, rule, `Keep ${first} first, or ${off} in a separate update beforehand`);
   }
 }

@@ -3,8 +3,8 @@ import { type ConfigProblem, joinPath, problem } from "../problems";
 import type { IssuerSpec } from "../types";
 
 /**
- * cert-manager would change such a CA in place, before any member trusts it, or wait for ever for a key that it must keep.
- * `path`: where the config has the issuer's keys.
+ * cert-manager would change the CA in place before any member trusts it, or wait forever because it must keep the key.
+ * `path`: the config path of the issuer's keys.
  */
 export function changedCaProblems(old: IssuerSpec, next: IssuerSpec, path: string): ConfigProblem[] {
   if (old.generation !== next.generation || old.name !== next.name || old.namespace !== next.namespace) return [];
@@ -12,11 +12,11 @@ export function changedCaProblems(old: IssuerSpec, next: IssuerSpec, path: strin
     (key) => !isDeepStrictEqual(old[key], next[key]),
   );
   const fix = `Set etcd:${joinPath(path, "generation")} to ${next.generation + 1} as well, which creates a new CA, or revert the change`;
-  return changed.map((key) => problem(joinPath(path, key), next[key], "cannot be changed in a CA that exists", fix));
+  return changed.map((key) => problem(joinPath(path, key), next[key], "cannot be changed in an existing CA", fix));
 }
 
-/** The CA would get another key under the same name, so that no cluster would see the change coming. */
+/** The CA would get a new key under the same name, so no cluster could prepare for the rotation. */
 export function movedCaProblem({ namespace, generation }: IssuerSpec, next: string): ConfigProblem {
   const fix = `Set it back to "${namespace}", or set etcd:generation to ${generation + 1} as well, which creates a new CA`;
-  return problem("namespace", next, "cannot be changed in a CA that exists, because its key would be deleted", fix);
+  return problem("namespace", next, "cannot be changed in an existing CA, because its key would be deleted", fix);
 }

@@ -21,18 +21,18 @@ export function isDefragmentation(old: EtcdSpec, next: EtcdSpec): boolean {
   return token !== undefined && token !== old.maintenance?.defragment;
 }
 
-/** Whether the members' volumes are to grow. They cannot become smaller. */
+/** Whether the members' volumes must grow. They cannot shrink. */
 export function isGrowth(old: EtcdSpec, next: EtcdSpec): boolean {
   return old.storage.size !== next.storage.size;
 }
 
-/** Whether members are to be replaced: one of them, or all for another StorageClass. Removing `rollout.replace` does nothing. */
+/** Whether to replace one member, or all members for a new StorageClass. Removing `rollout.replace` does nothing. */
 export function isReplacement(old: EtcdSpec, next: EtcdSpec): boolean {
   if (old.storage.className !== next.storage.className) return true;
   return next.rollout.replace !== undefined && next.rollout.replace !== old.rollout.replace;
 }
 
-/** Whether the data is to be that of a snapshot, or of one member that is left. Removing the key does nothing. */
+/** Whether to restore the data from a snapshot or from a surviving member. Removing the key does nothing. */
 export function isRestore(old: EtcdSpec, next: EtcdSpec): boolean {
   const source = dataSource(next);
   return source !== undefined && source !== dataSource(old);
@@ -48,12 +48,14 @@ export function isProtocolChange({ path }: FieldChange): boolean {
   return /^tls\.(client(?!\.allowedNames)|minVersion|cipherSuites)\b/.test(path);
 }
 
-/** With TLS on in both specs: whether the ports admit other names. That goes together with every other change of TLS. */
+/**
+ * With TLS on in both specs: whether the names that the ports admit change. Can be combined with any other TLS change.
+ */
 export function isAdmissionChange({ path }: FieldChange): boolean {
   return /^tls\.(peer|client\.allowedNames)\b/.test(path);
 }
 
-/** Whether certificates are signed by another issuer: another issuerRef, own CA, Secret, or source. */
+/** Whether the issuer changes: a different issuerRef, own CA, Secret, or source. */
 export function isIssuerChange({ path }: FieldChange): boolean {
   return /^tls\.(certificates\[.*\]\.issuerRef\.|ca\b|secrets\b)/.test(path);
 }

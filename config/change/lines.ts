@@ -9,8 +9,8 @@ const MAX_LENGTH = 60;
 const MAX_LINES = 12;
 
 /**
- * The differences between two specs, one line for each field: `tls.issuerRef.name: "ca-a" => "ca-b"`. If TLS is added or
- * removed, or if certificates get another source, one line stands for all fields that follow from it.
+ * The differences between two specs, one line per field: `tls.issuerRef.name: "ca-a" => "ca-b"`. If TLS is added or
+ * removed, or the certificate source changes, a single line summarizes all the resulting field changes.
  */
 export function changeLines(old: EtcdSpec, next: EtcdSpec): string[] {
   const hosts = hostChanges(old, next);
@@ -39,7 +39,7 @@ function isOtherSource(old: TlsSpec, next: TlsSpec): boolean {
   return certificateSource(old) !== certificateSource(next) || !old.issuer !== !next.issuer;
 }
 
-/** One line for the entries of `tls.clients` that come or go. */
+/** One line for the added and removed entries of `tls.clients`. */
 function applicationLines(old: EtcdSpec, next: EtcdSpec): string[] {
   const [before, after] = [old, next].map(({ tls }) => (tls?.clients ?? []).map(({ alias }) => applicationOf(alias)!));
   const isSame = before!.length === after!.length && before!.every((name) => after!.includes(name));

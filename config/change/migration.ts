@@ -1,15 +1,15 @@
 import { type ConfigProblem, problem } from "../problems";
 import type { EtcdSpec } from "../types";
 
-/** Whether the members of another StatefulSet are to leave the cluster. */
+/** Whether this update removes the old StatefulSet's members from the cluster. */
 export function removesOld({ migrate: old }: EtcdSpec, { migrate: next }: EtcdSpec): boolean {
   return next?.removeOld === true && !old?.removeOld;
 }
 
-/** A cluster that runs has data of its own. */
+/** A running cluster already has data, so it cannot start a migration. */
 export function* migrationProblems({ migrate: old }: EtcdSpec, { migrate: next }: EtcdSpec): Iterable<ConfigProblem> {
   if (!next || old?.statefulSet === next.statefulSet) return;
-  const rule = "is only for a new cluster: this one has its data already";
+  const rule = "applies only to a new cluster: this one already has data";
   const back = old ? `Set it back to ${old.statefulSet}` : "Remove it";
   yield problem(
     "migrate.statefulSet",

@@ -11,13 +11,13 @@ import { changesWithoutSize, sizeProblems } from "./size";
 import type { FieldChange } from "./types";
 import { backupVolumeProblems, memberVolumeProblems } from "./volumes";
 
-/** Fields of the spec that cannot be changed once the cluster runs, and why. */
+/** Spec fields that are immutable once the cluster is running, with the reason. */
 const FIXED: [field: RegExp, why: string][] = [
   [/^(name|namespace|workload\.kind)$/, "changing it would replace the workload and stop every member"],
   [/^clusterDomain$/, "it is part of the members' registered addresses"],
-  [/^hosts\.members$/, "the first host keeps other updates out, so their order counts"],
-  [/^hosts\.dataDir$/, "the members' data is there"],
-  [/^hosts\.configDir$/, "the state of earlier updates is there"],
+  [/^hosts\.members$/, "the first host holds the update lock, so the order matters"],
+  [/^hosts\.dataDir$/, "it holds the members' data"],
+  [/^hosts\.configDir$/, "it holds the state of previous updates"],
   [/^hosts\.service$/, "another unit would start a second member on each host"],
   [/^hosts$/, "a cluster cannot move between Kubernetes and hosts"],
 ];
@@ -37,26 +37,20 @@ export function* refusals(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[])
   if (!old.tls && next.tls?.rotate !== undefined) {
     const rule =
       'requires TLS to be on already (KubeDB: "rotateCertificates requires TLS to already be enabled with issuerRef on Etcd")';
-    yield problem(
-      "tls.rotate",
-      next.tls.rotate,
-      rule,
-      "Leave it out while TLS is added: all certificates are new anyway",
-    );
+    yield problem("tls.rotate", next.tls.rotate, rule, "Remove it when adding TLS: all certificates are new anyway");
   }
   if (!old.tls || !next.tls) return;
   yield* severalOperations(old, next, others);
   if (!haveCommonProtocol(old, next)) {
-    const rule =
-      "would leave members without a common TLS version and cipher suite while some are restarted and others are not";
-    yield problem("tls", undefined, rule, "Make two updates, with settings in between that fit both");
+    const rule = "would leave members without a common TLS version and cipher suite during the rolling restart";
+    yield problem("tls", undefined, rule, "Make two updates, with intermediate settings that are compatible with both");
   }
   yield* mixedAllowedNames(old, next);
   yield* keptKeys(old, next);
   yield* keptSecrets(old, next);
 }
 
-/** The refusals that concern other objects than the members, and so hold also for a cluster that has never formed. */
+/** Problems with objects other than the members. They also apply to a cluster that has never formed. */
 export function surroundingProblems(old: EtcdSpec, next: EtcdSpec): ConfigProblem[] {
   if (old.name !== next.name || old.namespace !== next.namespace) return [...keptNamespace(old, next)];
   return [...keptNamespace(old, next), ...serviceProblems(old, next), ...backupVolumeProblems(old, next)];
@@ -73,7 +67,7 @@ function* keptNamespace(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProblem> 
   yield problem("createNamespace", false, rule, "Set it back to true");
 }
 
-/** The changes of keys that are fixed once the cluster runs, and those of hosts that no update can make. */
+/** Changes to immutable keys, and impossible changes to the host list. */
 export function fixedProblems(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[]): ConfigProblem[] {
   return [...changes.flatMap((change) => [...fixedField(change)]), ...hostListProblems(old, next)];
 }
@@ -81,12 +75,12 @@ export function fixedProblems(old: EtcdSpec, next: EtcdSpec, changes: FieldChang
 function* fixedField({ path, old, new: next }: FieldChange): Iterable<ConfigProblem> {
   const [, why] = FIXED.find(([field]) => field.test(path)) ?? [];
   if (!why) return;
-  const back = old === undefined ? "Remove it again" : `Set it back to ${JSON.stringify(old)}`;
+  const back = old === undefined ? "Remove it" : `Set it back to ${JSON.stringify(old)}`;
   const fix = `${back}, or create another cluster in another stack`;
-  yield problem(configKey(path), next, `cannot be changed once the cluster runs: ${why}`, fix);
+  yield problem(configKey(path), next, `cannot be changed on a running cluster: ${why}`, fix);
 }
 
-/** Compares the specs only. Before members restart, the versions that they really run are checked, too. */
+/** Compares only the specs. The versions that members actually run are checked before they restart. */
 function* versionProblems(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[]): Iterable<ConfigProblem> {
   const jump = jumpProblem(old.version, next.version);
   if (jump) yield problem("version", next.version, jump.rule, jump.fix);
@@ -99,7 +93,7 @@ function* versionProblems(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[])
   yield problem("version", next.version, rule, `Change it in one update and etcd:${other} in another`);
 }
 
-/** Fields that Kubernetes does not change in an existing Service. */
+/** Immutable fields of an existing Service. */
 function* serviceProblems({ service: old }: EtcdSpec, { service: next }: EtcdSpec): Iterable<ConfigProblem> {
   const staysBalanced = old?.type === "LoadBalancer" && next?.type === "LoadBalancer";
   if (staysBalanced && old.loadBalancerClass !== next.loadBalancerClass) {
@@ -133,7 +127,7 @@ function* severalOperations(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[
   }
 }
 
-/** Whether members with the old and members with the new spec can connect to each other. */
+/** Whether members with the old spec and members with the new spec can connect to each other. */
 function haveCommonProtocol(old: EtcdSpec, next: EtcdSpec): boolean {
   const specs = [old, next];
   if (specs.every(({ extraArgs }) => extraArgs["tls-max-version"] !== "TLS1.2")) return true;
@@ -143,21 +137,21 @@ function haveCommonProtocol(old: EtcdSpec, next: EtcdSpec): boolean {
   return before.length === 0 || after.length === 0 || before.some((suite) => after.includes(suite));
 }
 
-/** While some members are restarted and others are not, the leader's heartbeats must be frequent enough for all. */
+/** During the rolling restart, the leader's heartbeats must be frequent enough for both the old and the new timeout. */
 function* mixedElectionTimes(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProblem> {
   const [before, after] = [electionTimes(old), electionTimes(next)];
   const heartbeat = Math.max(before.heartbeat, after.heartbeat);
   const election = Math.min(before.election, after.election);
-  // With such times no member has started, so there is nothing to disturb.
+  // No member can have started with these timings, so there is nothing to disrupt.
   const neverRan = 5 * before.heartbeat > before.election;
   if (2 * heartbeat <= election || Math.max(old.replicas, next.replicas) === 1 || neverRan) return;
-  const rule = `would leave members with a heartbeat interval of ${heartbeat}ms next to members with an election timeout of ${election}ms while they are restarted, and one late heartbeat could start an election`;
+  const rule = `would leave members with a heartbeat interval of ${heartbeat}ms and others with an election timeout of ${election}ms during the rolling restart, and one late heartbeat could start an election`;
   const fix =
     "Make two updates: to raise both, the election timeout first; to lower both, the heartbeat interval first";
   yield problem(...electionKey(next), rule, fix);
 }
 
-/** Members read the names that they allow when they start, but new certificates at once. */
+/** Members read the allowed names only at startup, but load new certificates immediately. */
 function* mixedAllowedNames(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProblem> {
   const wrongBefore = [...allowedNameProblems(old.extraArgs, old)].map(({ path }) => path);
   const mixed = [...allowedNameProblems(old.extraArgs, next), ...allowedNameProblems(next.extraArgs, old)];
@@ -165,7 +159,7 @@ function* mixedAllowedNames(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProbl
   for (const [path, value] of values) {
     if (wrongBefore.includes(path)) continue;
     const rule =
-      "and the names in the certificates must not change together: while members are restarted, they would refuse each other or pulumi-etcd";
+      "and the names in the certificates must not change together: during the rolling restart, members would reject each other or pulumi-etcd";
     const fix = "Make three updates: allow the old and the new name, change the certificate, then drop the old name";
     yield { path, value, rule, fix };
   }
@@ -188,7 +182,7 @@ function sourceKey({ tls }: EtcdSpec): string {
   return tls!.issuerRef && !tls!.issuer ? "issuerRef" : certificateSource(tls!);
 }
 
-/** Until the update ends, the old source still writes to its Secrets; then they are deleted. */
+/** The old source keeps writing to its Secrets until the update ends, and then they are deleted. */
 function* keptSecrets(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProblem> {
   const [from, to] = [certificateSource(old.tls!), certificateSource(next.tls!)];
   if (from === to) return;
@@ -196,6 +190,6 @@ function* keptSecrets(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProblem> {
   for (const { alias, secretName } of ownCertificates(next.tls)) {
     if (!taken.includes(secretName)) continue;
     const rule = `must change together with the source of certificates (etcd:tls.${sourceKey(old)} before, etcd:tls.${sourceKey(next)} now), because the old source writes to this Secret until the update ends`;
-    yield problem(`${leafPath(alias)}.secretName`, secretName, rule, "Choose another name, or leave the key out");
+    yield problem(`${leafPath(alias)}.secretName`, secretName, rule, "Choose another name, or remove the key");
   }
 }

@@ -14,8 +14,8 @@ export function isSizeChange(old: EtcdSpec, next: EtcdSpec): boolean {
 }
 
 /**
- * Of all differences, those that do not follow from the number of members. Certificates have the names of all members, so
- * another number of members reissues them. The names of the peers' Services are no operation of their own either.
+ * The changes that are not a result of scaling. Certificates contain the names of all members, so scaling reissues
+ * them. Adding or removing the peer Service names does not count as a separate operation either.
  */
 export function changesWithoutSize(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[]): FieldChange[] {
   const keepsNames = old.replicas === next.replicas && old.service?.stablePeers === next.service?.stablePeers;
@@ -36,7 +36,7 @@ function withoutNames(spec: EtcdSpec, names: string[]): EtcdSpec {
   return { ...spec, tls: { ...spec.tls, certificates } };
 }
 
-/** Problems of a change of `replicas`. `others`: the changes that do not follow from it. */
+/** Problems with a change to `replicas`. `others`: the changes that are not a result of it. */
 export function* sizeProblems(old: EtcdSpec, next: EtcdSpec, others: FieldChange[]): Iterable<ConfigProblem> {
   if (!isSizeChange(old, next) || next.hosts) return;
   const other = !old.tls !== !next.tls ? "tls" : isRotation(old, next) ? "tls.rotate" : operationIn(others);

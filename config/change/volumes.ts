@@ -2,7 +2,7 @@ import { quantityValue } from "../formats";
 import { type ConfigProblem, problem } from "../problems";
 import type { EtcdSpec } from "../types";
 
-/** Kubernetes can make volumes larger only, and members move only to a StorageClass that has a name. */
+/** Kubernetes can only expand volumes, and members can only move to a named StorageClass. */
 export function* memberVolumeProblems(
   { storage: old }: EtcdSpec,
   { storage: next }: EtcdSpec,
@@ -11,7 +11,7 @@ export function* memberVolumeProblems(
     yield problem("storage.size", next.size, smallerRule(old.size), `Set it back to ${old.size}`);
   if (old.className === undefined || next.className !== undefined) return;
   const rule =
-    "cannot be removed once the cluster runs: nothing would tell whether a volume has the default StorageClass";
+    "cannot be removed on a running cluster: there is no way to tell whether a volume uses the default StorageClass";
   yield problem(
     "storage.class",
     undefined,
@@ -21,16 +21,16 @@ export function* memberVolumeProblems(
 }
 
 function smallerRule(before: string): string {
-  return `must not be less than before, which was ${before}: Kubernetes cannot make a volume smaller`;
+  return `must not be less than the current size, ${before}: Kubernetes cannot shrink a volume`;
 }
 
-/** Fields that Kubernetes does not change in an existing PersistentVolumeClaim. */
+/** Immutable fields of an existing PVC. */
 export function* backupVolumeProblems({ backup: old }: EtcdSpec, { backup: next }: EtcdSpec): Iterable<ConfigProblem> {
   const [before, after] = [old?.volume, next?.volume];
   if (!before || !after || "claim" in before || "claim" in after) return;
   const other = "or create another PersistentVolumeClaim and name it in etcd:backup.volume.claim";
   if (before.class !== after.class) {
-    const back = before.class === undefined ? "Remove it again" : `Set it back to ${JSON.stringify(before.class)}`;
+    const back = before.class === undefined ? "Remove it" : `Set it back to ${JSON.stringify(before.class)}`;
     const rule = "cannot be changed once the volume exists";
     yield problem("backup.volume.class", after.class, rule, `${back}, ${other}`);
   }

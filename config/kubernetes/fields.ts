@@ -40,16 +40,19 @@ const resolved = (schema: Schema): Schema => (schema.$ref ? load().TYPES[schema.
 
 export interface Finding {
   found: ConfigProblem;
-  /** Whether a later release of Kubernetes may have added this field or choice. */
+  /** Whether a later Kubernetes release may have added this field or enum value. */
   mayBeNewer?: boolean;
 }
 
-/** Where a value does not fit a type of the Kubernetes API. `ifNewer`: the advice for fields and choices that the schema lacks. */
+/**
+ * Validates a value against a Kubernetes API type. `ifNewer`: the advice for fields and enum values that the schema
+ * lacks.
+ */
 export function kubernetesFindings(type: string, value: unknown, path: string, ifNewer: string): Finding[] {
   return [...findingsOf({ $ref: type }, value, path, ifNewer)];
 }
 
-/** Unlike a validator for JSON Schema, Kubernetes takes `null` and an empty choice for a field that is not set. */
+/** Unlike a JSON Schema validator, Kubernetes treats `null` and an empty enum value as unset. */
 function* findingsOf(given: Schema, value: unknown, path: string, ifNewer: string): Iterable<Finding> {
   if (value === undefined || value === null) return;
   const schema = resolved(given);
@@ -78,7 +81,10 @@ function* findingsOf(given: Schema, value: unknown, path: string, ifNewer: strin
   }
 }
 
-/** Without `null`, and with text for a number where Kubernetes wants text: `pulumi config set --path` stores `2` as a number. */
+/**
+ * Drops `null`, and converts numbers where Kubernetes expects a string: `pulumi config set --path` stores `2` as a
+ * number.
+ */
 export function conformed<T>(type: string, value: T): T {
   const walk = (given: Schema | undefined, each: unknown): unknown => {
     const schema = resolved(given ?? {});

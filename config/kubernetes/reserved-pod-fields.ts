@@ -1,6 +1,6 @@
 import type { RuleAndFix } from "../problems";
 
-const hasKey = (key: string): RuleAndFix => ({ rule: "has a key of its own", fix: `Set etcd:pod.${key} instead` });
+const hasKey = (key: string): RuleAndFix => ({ rule: "has a dedicated key", fix: `Set etcd:pod.${key} instead` });
 const breaks = (why: string, fix = "Remove it"): RuleAndFix => ({ rule: `cannot be set, because ${why}`, fix });
 
 const SAME_NAME = [
@@ -35,13 +35,13 @@ export const RESERVED_POD_FIELDS: Record<string, RuleAndFix> = {
     "all members would run on that node, wherever their volumes are",
     "Set etcd:pod.nodeSelector instead",
   ),
-  restartPolicy: breaks("a member must always start again"),
+  restartPolicy: breaks("a member must always be restarted"),
   activeDeadlineSeconds: breaks("members must run without a time limit"),
   ephemeralContainers: breaks("Kubernetes allows them only in a running pod", "Set etcd:pod.sidecars instead"),
   schedulingGates: breaks("a restarted member would stay Pending until somebody removes them"),
   enableServiceLinks: breaks("etcd would read the variables of a Service as its flags"),
   terminationGracePeriodSeconds: breaks(
-    "pulumi-etcd sets it to what a member needs to stop",
+    "pulumi-etcd sets it to the time that a member needs to stop",
     "To let a member serve longer before it stops, set etcd:pod.shutdownDelaySeconds",
   ),
 };

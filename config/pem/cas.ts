@@ -6,20 +6,20 @@ import type { SavedFile } from "./text";
 const ORDINARY = /-----BEGIN CERTIFICATE-----([\sA-Za-z0-9+/=]+)-----END CERTIFICATE-----/g;
 const PRIVATE: Unusable[] = ["damagedKey", "encryptedKey", "sshKey", "dsaKey", "pkcs12"];
 
-/** Writes the certificates of a file anew from what is parsed, in their order and without keys. Throws `PemError`. */
+/** Parses a file and re-encodes its certificates as PEM, in order and without keys. Throws `PemError`. */
 export function readCas(file: SavedFile): string {
   const certificates = certificatesIn(file, "ca");
   const hidden = hiddenAmongOrdinary(file, certificates);
   if (!hidden) return certificates.join("");
   throw new PemError(
     `mixes ordinary PEM with a certificate in another form or encoding (${subjectOf(hidden)})`,
-    "Write that one as `openssl x509` prints it if members are to trust it, or remove it",
+    "Convert that certificate with `openssl x509` if members should trust it, or remove it",
   );
 }
 
 /**
- * Running members may have got only the ordinary blocks of such a file. Reading the rest would restart them with a CA
- * that they have never trusted, and skipping it would lose one that somebody has just added.
+ * Running members may have received only the standard PEM blocks of a mixed file. Reading the rest would restart them
+ * with a CA that they have never trusted, and skipping it would drop a CA that the user has just added.
  */
 function hiddenAmongOrdinary(file: SavedFile, all: X509Certificate[]): X509Certificate | undefined {
   const blocks = [...Buffer.from(file).toString().matchAll(ORDINARY)];

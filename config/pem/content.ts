@@ -4,17 +4,19 @@ import { holds, PemError, type Unusable } from "./faults";
 import { unparsedKey } from "./go-keys";
 import { fromBase64, isBlank, type SavedFile, textOf } from "./text";
 
-/** Everything in a file, in its order. */
+/** Everything in a file, in order. */
 export interface Content {
   certificates: X509Certificate[];
   keys: ParsedKey[];
   unusable: Unusable[];
 }
 
-/** A BEGIN or END line, wherever it is. Word processors join dashes, and folded text breaks lines at any blank. */
+/** A BEGIN or END marker at any position. Word processors merge dashes, and folded text can wrap at any space. */
 const MARKER = /-{1,5} ?(BEGIN|END)([A-Z0-9#\s]{1,40})(?=-)/g;
 
-/** What a block is, by its label without blanks. `damaged...`: unless its body can be read. Other blocks are skipped. */
+/**
+ * Block types by label, without spaces. `damaged...` applies only if the body is unreadable. Other blocks are skipped.
+ */
 const LABELS: [RegExp, Unusable][] = [
   [/^(TRUSTED|X509)?CERTIFICATE$/, "damagedCertificate"],
   [/SSH.*PRIVATEKEY$/, "sshKey"],
@@ -59,7 +61,7 @@ function blocksOf(text: string): Part[] {
 }
 
 function bodyParts(body: string, kind: Unusable): Part[] {
-  // A CA that somebody has commented out must not be trusted.
+  // A commented-out CA must not be trusted.
   if (/^-+\s*#/.test(body) && /#\s*$/.test(body)) return [];
   if (/Proc-Type:\s*4,\s*ENCRYPTED/.test(body)) return ["encryptedKey"];
   if (kind !== "damagedCertificate" && kind !== "damagedKey") return [kind];
@@ -74,13 +76,13 @@ export function certificatesIn(saved: SavedFile, file: PemError["file"]): X509Ce
   if (lost) throw holds(lost, file);
   if (certificates.length === 0) {
     const rule = keys.length > 0 ? "holds only a private key" : nothingIn(saved);
-    throw new PemError(rule, "Write the certificate in PEM, from its BEGIN line to its END line", file);
+    throw new PemError(rule, "Supply the certificate in PEM, from its BEGIN line to its END line", file);
   }
   for (const certificate of certificates) {
     const why = unparsedByGo(certificate);
     if (!why) continue;
     const rule = `holds a certificate that etcd cannot read: ${subjectOf(certificate)} has ${why}`;
-    throw new PemError(rule, "Reissue that certificate, or leave it out", file);
+    throw new PemError(rule, "Reissue that certificate, or remove it", file);
   }
   return certificates;
 }

@@ -3,17 +3,17 @@ import type { Unusable } from "./faults";
 
 export interface ParsedKey {
   key: KeyObject;
-  /** The form in which it came. It is kept, because some clients read only one. */
+  /** The original key format. It is preserved, because some clients read only one format. */
   type: "pkcs1" | "sec1" | "pkcs8";
 }
 
-/** One of the things in a file. */
+/** One item in a file. */
 export type Part = X509Certificate | ParsedKey | Unusable;
 
 /** The tag and length of an ASN.1 SEQUENCE, in hexadecimal. */
 const SEQUENCE = "30(?:[0-7].|80|81..|82.{4}|83.{6})";
 
-/** Formats by their first bytes. Labels of PEM may be wrong, and errors of OpenSSL do not say what a file is instead. */
+/** Formats by their first bytes. PEM labels may be wrong, and OpenSSL errors do not say what a file actually is. */
 const BEGINNINGS = (
   [
     ["pkcs8", `${SEQUENCE}02010[01]30`],
@@ -30,7 +30,7 @@ const BEGINNINGS = (
   ] as const
 ).map(([format, bytes]) => ({ format, pattern: new RegExp(`^(?:${bytes})`) }));
 
-/** What binary data contains; empty if its format is not known. */
+/** The items in binary data; empty if the format is unknown. */
 export function derParts(der: Buffer): Part[] {
   const beginning = der.toString("hex", 0, 32);
   const format = BEGINNINGS.find(({ pattern }) => pattern.test(beginning))?.format;

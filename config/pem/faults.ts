@@ -1,4 +1,4 @@
-/** A file cannot be used. Neither the rule nor the fix quotes its content. */
+/** An unusable certificate or key file. Neither the rule nor the fix quotes its content. */
 export class PemError extends Error {
   override readonly name = "PemError";
 
@@ -27,7 +27,7 @@ export function orFault<T>(read: () => T): T | PemError {
 
 const COPY_AGAIN = "Copy it again from the original, from its BEGIN line to its END line";
 
-/** What people have in such files besides readable certificates and keys, and what to do about it. */
+/** Content that users supply by mistake instead of a readable certificate or key, with the fix for each. */
 export const UNUSABLE = {
   damagedCertificate: ["a certificate that is truncated or damaged", COPY_AGAIN],
   damagedKey: ["a private key that is truncated or damaged", COPY_AGAIN],
@@ -36,8 +36,8 @@ export const UNUSABLE = {
     "Decrypt it: `openssl pkey -in FILE -out plain.key`",
   ],
   sshKey: [
-    "a private key in a format of SSH",
-    "Use the key of the certificate in PEM; `ssh-keygen -p -N '' -m PKCS8 -f COPY` converts one of OpenSSH",
+    "a private key in an SSH format",
+    "Use the certificate's key in PEM; `ssh-keygen -p -N '' -m PKCS8 -f COPY` converts an OpenSSH key",
   ],
   dsaKey: ["a DSA key, which etcd cannot use", "Issue the certificate with an RSA, ECDSA or Ed25519 key"],
   publicKey: ["a public key", "Use the certificate that the CA has issued, and the private key of its request"],
@@ -56,7 +56,7 @@ export const UNUSABLE = {
     "Convert it with `keytool -importkeystore -deststoretype PKCS12`, and then with `openssl pkcs12 -nodes`",
   ],
   readAsText: ["binary data (DER or PKCS#12) that was damaged by reading it as text", "Pass the file in PEM or base64"],
-  path: ["the name of a file", "Write the content of that file, in PEM"],
+  path: ["the name of a file", "Supply the content of that file, in PEM"],
 } as const satisfies Record<string, readonly [found: string, fix: string]>;
 
 export type Unusable = keyof typeof UNUSABLE;

@@ -3,7 +3,7 @@ import type { ParsedKey } from "./der";
 import { holds } from "./faults";
 import { isPlainEc } from "./go-keys";
 
-/** A private key of a kind that etcd can use, as PEM. Throws `PemError` if it is damaged. */
+/** Encodes a private key of a type that etcd supports as PEM. Throws `PemError` if the key is damaged. */
 export function writeKey({ key, type }: ParsedKey): string {
   if (!isIntact(key)) throw holds("damagedKey", "key");
   const isOdd = key.asymmetricKeyType === "ec" && !isPlainEc(createPublicKey(key));
@@ -11,7 +11,7 @@ export function writeKey({ key, type }: ParsedKey): string {
   return plain.export({ type, format: "pem" }).toString();
 }
 
-/** A key with a wrong letter in its private half can still be parsed, and still matches its certificate. */
+/** A key with a wrong character in its private part still parses, and still matches its certificate. */
 function isIntact(key: KeyObject): boolean {
   try {
     if (key.asymmetricKeyType === "rsa") return isConsistentRsa(key);
@@ -22,7 +22,7 @@ function isIntact(key: KeyObject): boolean {
   }
 }
 
-/** A signature would prove too little: OpenSSL works around one wrong number, and Go refuses it (RFC 8017, 3.2). */
+/** A test signature is not enough: OpenSSL tolerates one wrong parameter, but Go rejects it (RFC 8017, 3.2). */
 function isConsistentRsa(key: KeyObject): boolean {
   const jwk = key.export({ format: "jwk" });
   const number = (base64 = ""): bigint => BigInt(`0x0${Buffer.from(base64, "base64url").toString("hex")}`);

@@ -6,7 +6,7 @@ import { unusableKey } from "./go-keys";
 import { writeKey } from "./key";
 import { isBlank, type SavedFile } from "./text";
 
-/** One of the two may be empty, if the other has both. */
+/** Either file may be empty if the other contains both the certificate and the key. */
 export interface LeafFiles {
   certificate: SavedFile;
   key: SavedFile;
@@ -18,7 +18,7 @@ export interface PemLeaf {
   key: string;
 }
 
-/** Writes a certificate with its chain, and its key, anew from what is parsed. Throws `PemError`. */
+/** Parses and re-encodes a certificate, its chain and its key. Throws `PemError`. */
 export function readLeaf(files: LeafFiles): PemLeaf {
   const { certificates, keys } = parse(files);
   for (const leaf of certificates) {
@@ -26,25 +26,25 @@ export function readLeaf(files: LeafFiles): PemLeaf {
     if (!parsed) continue;
     const unusable = unusableKey(leaf.publicKey, "leaf");
     if (unusable) {
-      const fix = "Issue the certificate with a key of RSA (2048 to 8192 bits), ECDSA (P-256, P-384, P-521) or Ed25519";
+      const fix = "Issue the certificate with an RSA (2048 to 8192 bits), ECDSA (P-256, P-384, P-521) or Ed25519 key";
       throw new PemError(`holds ${unusable}, which etcd cannot use`, fix, "key");
     }
     return { certificate: chainOf(leaf, certificates).join(""), key: writeKey(parsed) };
   }
-  const fix = "Write the certificate together with its own key";
+  const fix = "Supply the certificate with its matching key";
   throw new PemError("holds a key that does not belong to its certificate", fix, "key");
 }
 
 function parse({ certificate, key }: LeafFiles): { certificates: X509Certificate[]; keys: ParsedKey[] } {
   const { keys, unusable, certificates: withKey } = contentOf(isBlank(key) ? certificate : key);
   if (keys.length === 0 && withKey.length > 0 && contentOf(certificate).keys.length > 0)
-    throw new PemError("holds the private key: certificate and key are swapped", "Exchange the two", "certificate");
+    throw new PemError("holds the private key: certificate and key are swapped", "Swap them", "certificate");
   const isInKey = isBlank(certificate) && withKey.length > 0;
   const certificates = isInKey ? certificatesIn(key, "key") : certificatesIn(certificate, "certificate");
   if (keys.length > 0) return { certificates, keys };
   if (unusable[0]) throw holds(unusable[0], isBlank(key) ? "certificate" : "key");
   const rule = withKey.length > 0 && !isBlank(key) ? "holds a certificate, but no private key" : nothingIn(key);
-  throw new PemError(rule, "Write the private key of the certificate, in PEM", "key");
+  throw new PemError(rule, "Supply the certificate's private key, in PEM", "key");
 }
 
 /** Certificates outside of the chain stay at the end: they may be cross-signed, or roots that members trust. */
@@ -54,7 +54,7 @@ function chainOf(leaf: X509Certificate, all: X509Certificate[]): X509Certificate
   for (let left = all.filter(isNew); left.length > 0; left = left.filter(isNew)) {
     chain.push(left.find((each) => chain.at(-1)!.checkIssued(each)) ?? left[0]!);
   }
-  // A self-signed certificate that follows itself is given as its own CA.
+  // A self-signed certificate that appears twice is supplied as its own CA.
   const isOwnCa = leaf.checkIssued(leaf) && all.filter(({ raw }) => raw.equals(leaf.raw)).length > 1;
   return isOwnCa ? [...chain, leaf] : chain;
 }

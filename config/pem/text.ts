@@ -1,7 +1,7 @@
-/** The content of a file with certificates or keys, as somebody has saved or pasted it. */
+/** The content of a certificate or key file, as the user saved or pasted it. */
 export type SavedFile = string | Uint8Array;
 
-/** The text of a file without what editors, shells and JSON have added. */
+/** The text of a file without artifacts from editors, shells and JSON. */
 export function textOf(file: SavedFile): string {
   return (
     Buffer.from(file)

@@ -9,20 +9,20 @@ import { matches } from "./risky-flags";
 const MEMBERS_ONLY = "tls.peer.membersOnly";
 const ALLOWED_NAMES = "tls.client.allowedNames";
 
-/** The first release whose flags take more than one name. */
+/** The first release whose flags accept more than one name. */
 const WITH_LISTS = "3.5.15";
 
-/** Rules for the keys that limit whom the two ports admit. */
+/** Rules for the keys that restrict access to the client and peer ports. */
 export function* admissionProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   if (spec.tls?.peer) yield* peerProblems(spec);
   const { auth, allowedNames } = spec.tls?.client ?? {};
   if (!allowedNames) return;
   if (auth === "none") {
-    const rule = "cannot be combined with etcd:tls.client.auth = none: clients then show no certificate";
-    yield problem(ALLOWED_NAMES, allowedNames, rule, "Leave one of the two out");
+    const rule = "cannot be combined with etcd:tls.client.auth = none: clients then present no certificate";
+    yield problem(ALLOWED_NAMES, allowedNames, rule, "Remove one of the two");
   }
   if (!isAtLeast(spec.version, WITH_LISTS)) {
-    const rule = `requires etcd ${WITH_LISTS} or later: earlier releases take only one name`;
+    const rule = `requires etcd ${WITH_LISTS} or later: older releases accept only one name`;
     yield problem(ALLOWED_NAMES, allowedNames, rule, `Set etcd:version to ${WITH_LISTS} or later first`);
   }
   yield* flagsBeside(spec, ["client-cert-allowed-hostname"], ALLOWED_NAMES, "Move its names there");
@@ -31,7 +31,7 @@ export function* admissionProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
 function* peerProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   const turnOff = `set etcd:${MEMBERS_ONLY} to false`;
   const flags = ["peer-cert-allowed-cn", "peer-cert-allowed-hostname"];
-  yield* flagsBeside(spec, flags, MEMBERS_ONLY, `Leave it out, or ${turnOff}`);
+  yield* flagsBeside(spec, flags, MEMBERS_ONLY, `Remove it, or ${turnOff}`);
   if (spec.migrate) {
     const rule = "cannot be combined with etcd:migrate, because it would refuse the members of the other StatefulSet";
     yield problem(
@@ -42,12 +42,12 @@ function* peerProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
     );
   }
   const member = ownMemberName(spec);
-  // On hosts, the spec has folders in the place of certificates.
+  // On hosts, the spec has directories instead of certificates.
   for (const { alias, dnsNames } of spec.hosts ? [] : ownCertificates(spec.tls)) {
     const name = dnsNames.find((each) => matches(member, each));
     if (name === undefined || ["server", "peer"].includes(roleOf(alias))) continue;
-    const rule = "is a name of a member, with which this certificate would be admitted on the peer port";
-    yield problem(`${leafPath(alias)}.dnsNames`, name, rule, `Leave it out, or ${turnOff}`);
+    const rule = "is a member's name, so the peer port would admit this certificate";
+    yield problem(`${leafPath(alias)}.dnsNames`, name, rule, `Remove it, or ${turnOff}`);
   }
 }
 
@@ -62,5 +62,5 @@ export function sharesServerCertificate({ tls }: EtcdSpec): boolean {
 export function* admissionWarnings(spec: EtcdSpec): Iterable<ConfigProblem> {
   if (!spec.tls?.peer || !sharesServerCertificate(spec)) return;
   const rule = "does not keep out clients that use the server's certificate, as the cluster's client certificate does";
-  yield problem(MEMBERS_ONLY, true, rule, "Give clients a certificate of their own");
+  yield problem(MEMBERS_ONLY, true, rule, "Give clients a separate certificate");
 }

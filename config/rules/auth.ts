@@ -3,16 +3,16 @@ import type { EtcdSpec } from "../types";
 import { flagsBeside } from "./flags-beside";
 import { repeated } from "./repeated";
 
-/** Whether updates maintain etcd's users, or turn authentication on or off. */
+/** Whether updates manage etcd's users, or turn authentication on or off. */
 export function maintainsUsers({ auth }: Pick<EtcdSpec, "auth">): boolean {
   return auth?.enabled !== undefined || auth?.users !== undefined;
 }
 
-/** Settings of `auth` with which a user could not connect. */
+/** `auth` settings that would prevent a user from connecting. */
 export function* authProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   const { auth, tls } = spec;
   if (!auth) return;
-  if (auth.jwt) yield* flagsBeside(spec, ["auth-token"], "auth.jwt", "Leave it out");
+  if (auth.jwt) yield* flagsBeside(spec, ["auth-token"], "auth.jwt", "Remove it");
   const showsCertificates = tls?.client.auth === "required";
   const users = auth.users ?? [];
   yield* repeated("auth.users", "name", users, "Remove one of the two");
@@ -25,7 +25,7 @@ export function* authProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
     for (const [number, { prefix, key }] of permissions.entries()) {
       if ((prefix === undefined) !== (key === undefined)) continue;
       const value = key === undefined ? {} : { prefix, key };
-      const fix = 'Write `prefix: ""` if every key is meant';
+      const fix = 'Write `prefix: ""` to match every key';
       yield problem(`${path}.permissions[${number}]`, value, "must have either prefix or key", fix);
     }
   }

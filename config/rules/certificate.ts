@@ -9,10 +9,10 @@ export function* keyProblems(
 ): Iterable<ConfigProblem> {
   if (algorithm === "Ed25519") {
     if (size !== undefined) {
-      yield problem(`${path}.size`, size, "cannot be combined with Ed25519, whose keys have one size", "Leave it out");
+      yield problem(`${path}.size`, size, "cannot be combined with Ed25519, whose keys have a fixed size", "Remove it");
     }
     if (encoding === "PKCS1") {
-      yield problem(`${path}.encoding`, encoding, "must be PKCS8 with Ed25519", "Leave it out or choose PKCS8");
+      yield problem(`${path}.encoding`, encoding, "must be PKCS8 with Ed25519", "Remove it or choose PKCS8");
     }
   } else if (size === undefined) {
     return;

@@ -26,20 +26,20 @@ export function isBuiltInNamespace(namespace: string): boolean {
   return namespace === "default" || namespace.startsWith("kube-");
 }
 
-/** Rules that need more than one key. `spec` is the spec that the config leads to. */
+/** Rules that involve more than one key. `spec` is the spec built from the config. */
 export function* clusterProblems(config: ClusterConfig, spec: EtcdSpec): Iterable<ConfigProblem> {
   const { kind, podPlacementPolicy } = config.workload;
   const host = memberHost(spec, spec.replicas - 1);
   if (config.createNamespace && isBuiltInNamespace(spec.namespace)) {
     const rule = `must be false for the namespace ${spec.namespace}, which exists in every Kubernetes cluster`;
-    yield problem("createNamespace", true, rule, "Leave it out, or choose a namespace for this cluster");
+    yield problem("createNamespace", true, rule, "Remove it, or choose a namespace for this cluster");
   }
   if (host.length > 253) {
-    const rule = `leads to a member's DNS name of ${host.length} characters; the limit is 253`;
+    const rule = `results in a member DNS name of ${host.length} characters; the limit is 253`;
     yield problem("clusterDomain", spec.clusterDomain, rule, "Shorten etcd:name or etcd:namespace");
   }
   if (kind === "StatefulSet" && podPlacementPolicy !== undefined) {
-    const fix = "Leave it out, or set etcd:workload.kind to PetSet";
+    const fix = "Remove it, or set etcd:workload.kind to PetSet";
     yield problem("workload.podPlacementPolicy", podPlacementPolicy, "cannot be combined with a StatefulSet", fix);
   }
   yield* limitProblems(spec);
@@ -63,11 +63,11 @@ export function* clusterProblems(config: ClusterConfig, spec: EtcdSpec): Iterabl
   yield* imageProblems(config, spec);
   if (config.tls?.minVersion === "TLS1.3" && spec.extraArgs["tls-max-version"] === "TLS1.2") {
     const rule = "must not be older than etcd:tls.minVersion, which is TLS1.3: etcd would not start";
-    yield problem("extraArgs.tls-max-version", "TLS1.2", rule, "Leave one of the two out");
+    yield problem("extraArgs.tls-max-version", "TLS1.2", rule, "Remove one of the two");
   }
 }
 
-/** The API server refuses pods with such limits, but only in the middle of the update. */
+/** The API server rejects a limit below the request, but only in the middle of the update. */
 function* limitProblems({ resources: { requests, limits } }: EtcdSpec): Iterable<ConfigProblem> {
   for (const [name, limit] of Object.entries(limits)) {
     const request = requests[name];
@@ -86,11 +86,11 @@ export function versionInTag(image: string | undefined): string | undefined {
 function* imageProblems({ image, version }: ClusterConfig, spec: EtcdSpec): Iterable<ConfigProblem> {
   const tagged = versionInTag(image);
   if (image !== undefined && tagged === undefined && version === undefined) {
-    const rule = `is required, because the image's tag does not contain a version of etcd: ${image}`;
-    yield problem("version", undefined, rule, "Write the version of etcd in the image");
+    const rule = `is required, because the image's tag does not contain an etcd version: ${image}`;
+    yield problem("version", undefined, rule, "Set it to the image's etcd version");
   }
   if (tagged !== undefined && minorOf(tagged) !== minorOf(spec.version)) {
-    const rule = `has etcd ${tagged}, but etcd:version is ${spec.version}: both must be of the same minor release`;
+    const rule = `has etcd ${tagged}, but etcd:version is ${spec.version}: both must have the same minor version`;
     yield problem(
       "image",
       image,
@@ -100,7 +100,7 @@ function* imageProblems({ image, version }: ClusterConfig, spec: EtcdSpec): Iter
   }
 }
 
-/** Accepted settings that have a risk. */
+/** Valid but risky settings. */
 export function* warnings(spec: EtcdSpec): Iterable<ConfigProblem> {
   const { replicas, version, image, tls } = spec;
   if (replicas % 2 === 0) {
@@ -115,7 +115,7 @@ export function* warnings(spec: EtcdSpec): Iterable<ConfigProblem> {
   const tagged = versionInTag(image);
   if (tagged !== undefined && tagged !== version) {
     const rule = `differs from the version in the image's tag, ${tagged}`;
-    yield problem("version", version, rule, "Leave etcd:version out if the tag is right");
+    yield problem("version", version, rule, "Remove etcd:version if the tag is right");
   }
   yield* podSpecWarnings(spec);
   yield* settingsWarnings(spec);

@@ -6,7 +6,7 @@ import { gatesOf } from "./flag-values";
 type Flags = Record<string, string>;
 type Found = [flag: string, problem: RuleAndFix];
 
-/** Values that etcd judges by those of other flags. Each value of `flags` has the type of its flag. */
+/** Values whose validity depends on other flags. Expects that each value in `flags` has the right type. */
 export function* dependentFlagProblems(flags: Flags): Iterable<Found> {
   yield* checkpointProblems(flags);
   yield* samplingProblems(flags);
@@ -18,7 +18,7 @@ function* checkpointProblems(flags: Flags): Iterable<Found> {
   const isOn = (flag: string, gate: string) => goBoolean(flags[flag] ?? gates[gate] ?? gates.AllAlpha ?? "");
   const [makes, persists] = ["experimental-enable-lease-checkpoint", "experimental-enable-lease-checkpoint-persist"];
   if (!isOn(persists, "LeaseCheckpointPersist") || isOn(makes, "LeaseCheckpoint")) return;
-  const rule = "persists checkpoints of leases without making any, and etcd exits on that";
+  const rule = "persists lease checkpoints without enabling them, so etcd does not start";
   yield persists in flags
     ? [persists, { rule, fix: `Set \`${makes}\` to true, too` }]
     : [
@@ -32,7 +32,7 @@ function* samplingProblems(flags: Flags): Iterable<Found> {
   const flag = nameOf("distributed-tracing-sampling-rate");
   const rate = goInteger(flags[flag] ?? "0")!;
   if (!goBoolean(flags[nameOf("enable-distributed-tracing")] ?? "") || (rate >= 0n && rate <= 1_000_000n)) return;
-  yield [flag, mustBe("between 0 and 1000000", "Write how many of a million spans are sampled")];
+  yield [flag, mustBe("between 0 and 1000000", "Set the number of samples per million spans")];
 }
 
 function* rotationProblems(flags: Flags): Iterable<Found> {
@@ -40,7 +40,7 @@ function* rotationProblems(flags: Flags): Iterable<Found> {
   const files = outputs.filter((output) => !/^(default|stdout|stderr)$/.test(output));
   if (files.length > 1 || (files.length === 0 && outputs.length === 1)) {
     const rule = "needs exactly one file in `log-outputs`, or etcd does not start";
-    yield ["enable-log-rotation", { rule, fix: "Name one file there, or leave this flag out" }];
+    yield ["enable-log-rotation", { rule, fix: "Name one file there, or remove this flag" }];
   }
   if (isRotation(flags["log-rotation-config-json"] ?? "{}")) return;
   const fix = 'Write it as `{"maxsize": 100, "maxage": 7, "maxbackups": 3, "compress": true}`';

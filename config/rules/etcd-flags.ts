@@ -54,8 +54,8 @@ const GATE_OF: Record<string, string> = {
 };
 
 const V2_API =
-  "Leave it out: the v2 API was removed. If clients used it, first run `etcdutl check v2store` for every member, because etcd 3.6 does not start with data of the v2 API";
-const V2_PROXY = "Leave it out: the v2 proxy was removed; `etcd grpc-proxy` is a separate program";
+  "Remove it: the v2 API was removed. If clients used it, first run `etcdutl check v2store` for every member, because etcd 3.6 does not start with v2 data";
+const V2_PROXY = "Remove it: the v2 proxy was removed; `etcd grpc-proxy` is a separate program";
 
 /** Every known flag. Taken from the sources of etcd 3.5.37, 3.6.18 and 3.7.5. */
 export const FLAGS = new Map<string, Availability>([
@@ -73,7 +73,7 @@ export const FLAGS = new Map<string, Availability>([
     "experimental-warning-unary-request-duration",
     { from: "3.6", until: "3.6", after: "Write `warning-unary-request-duration`" },
   ],
-  ["feature-gates", { from: "3.6", before: "Write the flag `experimental-...` of the feature" }],
+  ["feature-gates", { from: "3.6", before: "Use the feature's `experimental-...` flag" }],
   ["log-format", { from: "3.6" }],
   ["max-learners", { from: "3.6" }],
   ["enable-v2", { until: "3.5", after: V2_API }],
@@ -110,7 +110,7 @@ const GATES: Record<string, Minor> = {
   TxnModeWriteWithSharedBuffer: "3.6",
 };
 
-/** Flags that came with a patch release of 3.5. */
+/** Flags that were added in a 3.5 patch release. */
 const BACKPORTED: Record<string, string> = {
   "experimental-compaction-sleep-interval": "3.5.16",
   "experimental-snapshot-catchup-entries": "3.5.14",
@@ -118,9 +118,9 @@ const BACKPORTED: Record<string, string> = {
 };
 
 /**
- * Flags with which etcd of the spec's version exits: the first member that restarts would stay down.
+ * Flags that make this etcd version exit: the first member to restart would stay down.
  *
- * @param release the exact version, if the image tells it
+ * @param release the exact version, if the image tag has one
  */
 export function* flagProblems(
   spec: Pick<EtcdSpec, "extraArgs" | "version" | "hosts">,
@@ -145,18 +145,18 @@ export function* flagProblems(
 function backportProblem(flag: string, release: string | undefined): RuleAndFix | undefined {
   const first = BACKPORTED[flag];
   if (!first || !release || isAtLeast(release, first)) return undefined;
-  return unknown(release, ` (${first} is the first release with it)`, "Leave it out, or raise etcd:version");
+  return unknown(release, ` (${first} is the first release with it)`, "Remove it, or raise etcd:version");
 }
 
-/** Why etcd of a minor release exits with a flag; undefined if it starts, or if the release is too new to tell. */
+/** Why a minor release of etcd exits on a flag; undefined if it starts, or if the release is too new to tell. */
 export function flagProblem(flag: string, minor: Minor): RuleAndFix | undefined {
   const known = FLAGS.get(flag);
   if (!known) {
     if (isNewerMinor(minor, NEWEST)) return undefined;
     const valid = [...FLAGS.keys()].filter((name) => flagProblem(name, minor) === undefined);
-    return unknown(minor, "", suggestion(flag, valid, "Write it as `etcd --help` prints it, or leave it out"));
+    return unknown(minor, "", suggestion(flag, valid, "Write it as `etcd --help` prints it, or remove it"));
   }
-  const { from, until, before = "Leave it out", after = "Leave it out" } = known;
+  const { from, until, before = "Remove it", after = "Remove it" } = known;
   if (until && isNewerMinor(minor, until)) return unknown(minor, ` (${until} was the last release with it)`, after);
   if (from && isNewerMinor(from, minor)) return unknown(minor, ` (${from} is the first release with it)`, before);
   return undefined;

@@ -3,7 +3,7 @@ import { type ClusterConfig, DEFAULT_SERVICE_TYPE } from "../input";
 import { type ConfigProblem, problem } from "../problems";
 import type { ServiceSpec } from "../types";
 
-/** Fields that the API server accepts only with some types of Services. */
+/** Fields that the API server accepts only for some Service types. */
 const NEEDS_TYPE: [field: keyof ServiceSpec, types: NonNullable<ServiceSpec["type"]>[]][] = [
   ["nodePort", ["NodePort", "LoadBalancer"]],
   ["externalTrafficPolicy", ["NodePort", "LoadBalancer"]],
@@ -11,13 +11,13 @@ const NEEDS_TYPE: [field: keyof ServiceSpec, types: NonNullable<ServiceSpec["typ
   ["loadBalancerSourceRanges", ["LoadBalancer"]],
 ];
 
-/** Rules of the API server, which a first preview could not ask. */
+/** API server rules, checked here because a first preview cannot query the server. */
 export function* serviceProblems(service: ServiceSpec): Iterable<ConfigProblem> {
   const { type, ipFamilies = [], ipFamilyPolicy } = service;
   for (const [field, types] of NEEDS_TYPE) {
     if (service[field] === undefined || (type && types.includes(type))) continue;
-    const rule = `needs a Service of the type ${types.join(" or ")}`;
-    yield problem(`service.${field}`, service[field], rule, "Leave it out, or change etcd:service.type");
+    const rule = `needs a Service of type ${types.join(" or ")}`;
+    yield problem(`service.${field}`, service[field], rule, "Remove it, or change etcd:service.type");
   }
   if (ipFamilies.length > 1 && ipFamilyPolicy === "SingleStack") {
     const fix = "Choose PreferDualStack, or one IP family";
@@ -25,7 +25,7 @@ export function* serviceProblems(service: ServiceSpec): Iterable<ConfigProblem> 
   }
 }
 
-/** Prometheus usually runs in another namespace than the cluster. */
+/** Prometheus usually runs in a different namespace from the cluster. */
 function* monitoringWarnings({ networkPolicy, monitoring }: ClusterConfig): Iterable<ConfigProblem> {
   const isDefault = isDeepStrictEqual(networkPolicy?.metrics, [{ podSelector: {} }]);
   if (!monitoring?.podMonitor || !isDefault) return;
@@ -33,7 +33,7 @@ function* monitoringWarnings({ networkPolicy, monitoring }: ClusterConfig): Iter
   yield problem("networkPolicy.metrics", undefined, rule, "List the pods of your Prometheus");
 }
 
-/** Accepted settings for connections to the members that have a risk, or cannot work. */
+/** Valid settings for connections to the members that are risky or cannot work. */
 export function* exposureWarnings(config: ClusterConfig): Iterable<ConfigProblem> {
   yield* outsideWarnings(config);
   yield* monitoringWarnings(config);
@@ -44,15 +44,14 @@ function* outsideWarnings({ service, tls }: ClusterConfig): Iterable<ConfigProbl
   if (!service || service.type === DEFAULT_SERVICE_TYPE) return;
   const { type } = service;
   if (!tls) {
-    const rule = "lets clients outside of the Kubernetes cluster connect, without encryption and without certificates";
+    const rule = "lets clients outside the Kubernetes cluster connect, without encryption and without certificates";
     yield problem("service.type", type, rule, "Add etcd:tls");
     return;
   }
   const { dnsNames = [], ipAddresses = [] } = tls.certificates.find(({ alias }) => alias === "server") ?? {};
-  // The names in Secrets that are maintained elsewhere are not in the config.
+  // The names in externally managed Secrets are not in the config.
   if (tls.secrets || dnsNames.length + ipAddresses.length > 0) return;
-  const rule =
-    "lets clients outside of the Kubernetes cluster connect, but the server certificate has no name for them";
-  const fix = "Add the names or addresses that they connect to, as dnsNames or ipAddresses of the certificate `server`";
+  const rule = "lets clients outside the Kubernetes cluster connect, but the server certificate has no name for them";
+  const fix = "Add the names or addresses that they connect to, as dnsNames or ipAddresses of the `server` certificate";
   yield problem("service.type", type, rule, fix);
 }

@@ -28,9 +28,9 @@ export const DURATION: FlagType = (value) => {
 
 export const POSITIVE_DURATION: FlagType = (value, minor) =>
   DURATION(value, minor) ??
-  (goDuration(value)! > 0n ? undefined : mustBe("more than 0", "Write a duration such as `1m`, or leave it out"));
+  (goDuration(value)! > 0n ? undefined : mustBe("more than 0", "Write a duration such as `1m`, or remove it"));
 
-/** The number that a text with a unit stands for, by what the flag counts. */
+/** Converts a value with a unit to the unit that the flag expects. */
 const COUNTS = {
   bytes: meantNumber,
   megabytes: (text: string) => (meantNumber(text.replace(/(?<=[kmgt])i?b?$/i, "i")) ?? Number.NaN) / 1024 ** 2,
@@ -48,7 +48,7 @@ const RANGES = {
   uint32: [0n, 2n ** 32n - 1n],
 } as const;
 
-/** `least`: the smallest value with which etcd starts, if its type has smaller ones. */
+/** `least`: the smallest value that etcd starts with, if the type allows smaller ones. */
 export function integer(type: keyof typeof RANGES, unit?: keyof typeof COUNTS, least?: bigint): FlagType {
   const [min, max] = [least ?? RANGES[type][0], RANGES[type][1]];
   const number = `a whole number${unit ? ` of ${unit}` : ""}`;
@@ -56,37 +56,34 @@ export function integer(type: keyof typeof RANGES, unit?: keyof typeof COUNTS, l
   return (value) => {
     const amount = goInteger(value);
     if (amount !== undefined && !fits(amount))
-      return mustBe(
-        `${number} of ${amount < min ? `at least ${min}` : `at most ${max}`}`,
-        "Correct it, or leave it out",
-      );
+      return mustBe(`${number} of ${amount < min ? `at least ${min}` : `at most ${max}`}`, "Correct it, or remove it");
     if (amount !== undefined && (type === "int64" || /^\d/.test(value))) return undefined;
     const meant = (unit ? COUNTS[unit] : meantNumber)(value) ?? Number.NaN;
     const isUsable = Number.isSafeInteger(meant) && fits(BigInt(meant));
     return mustBe(
-      `${number}, in digits alone`,
-      isUsable ? `Write \`${meant}\`` : "Write such a number, or leave it out",
+      `${number}, using only digits`,
+      isUsable ? `Write \`${meant}\`` : "Write a plain number, or remove it",
     );
   };
 }
 
-/** `alsoValid`: values that etcd takes, and that no message proposes. */
+/** `alsoValid`: values that etcd accepts but messages never suggest. */
 export function oneOf(choices: string[], alsoValid = /(?!)/): FlagType {
   return (value, minor) =>
     choices.includes(value) || alsoValid.test(value)
       ? undefined
       : {
           rule: `is not a valid value in etcd ${minor}, and etcd exits on it`,
-          fix: suggestion(value, choices, choices.length > 1 ? undefined : `Write ${quoted(choices)}, or leave it out`),
+          fix: suggestion(value, choices, choices.length > 1 ? undefined : `Write ${quoted(choices)}, or remove it`),
         };
 }
 
-/** For a flag whose values have changed after etcd 3.5. */
+/** For a flag whose valid values changed after etcd 3.5. */
 export function after35(before: FlagType, after: FlagType): FlagType {
   return (value, minor) => (isNewerMinor(minor, "3.5") ? after : before)(value, minor);
 }
 
-/** Values with commas between them. */
+/** A comma-separated list. */
 export function listOf(type: FlagType): FlagType {
   return (value, minor) =>
     value

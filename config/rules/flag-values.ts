@@ -29,7 +29,7 @@ const ORIGINS: FlagType = (value) =>
 
 const LOG_OUTPUTS: FlagType = (value) => {
   const outputs = new Set(value.split(","));
-  if (outputs.has("")) return mustBe("a list without empty entries", "Write `stderr`, or leave it out");
+  if (outputs.has("")) return mustBe("a list without empty entries", "Write `stderr`, or remove it");
   const alone = ["default", "systemd/journal"].find((each) => outputs.has(each));
   if (alone === undefined || outputs.size === 1) return undefined;
   return mustBe(`either \`${alone}\` alone or a list without it`, `Write \`stderr\` instead of \`${alone}\``);
@@ -73,12 +73,12 @@ const LOG_LEVEL: FlagType = (value, minor) =>
 
 const V2_STAGES = ["write-only", "write-only-skip-check", "write-only-drop-data", "gone"];
 
-/** A member announces its name and URLs in a request, which never fits into fewer bytes. */
+/** A member announces its name and URLs in a request, which is never smaller than this. */
 const LEAST_REQUEST = 32n;
 
 /**
- * The types of the flags that `extraArgs` can set, without the prefix `experimental-`. All others take any text. Taken from
- * the sources of etcd 3.5.37, 3.6.18 and 3.7.5.
+ * The types of the flags that `extraArgs` can set, without the `experimental-` prefix. All other flags accept any
+ * string. Taken from the sources of etcd 3.5.37, 3.6.18 and 3.7.5.
  */
 const TYPES: [type: FlagType, flags: string][] = [
   [

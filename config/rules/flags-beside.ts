@@ -1,7 +1,7 @@
 import { type ConfigProblem, joinPath, problem } from "../problems";
 import type { EtcdSpec } from "../types";
 
-/** Refuses these flags in `extraArgs`, because the config key `key` decides the same. */
+/** Rejects these flags in `extraArgs`, because the config key `key` controls the same thing. */
 export function* flagsBeside(
   { extraArgs }: EtcdSpec,
   flags: string[],

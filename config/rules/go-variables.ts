@@ -5,8 +5,8 @@ import { isAtLeast, minorOf } from "../versions";
 import { hasReference, meantNumber } from "./spellings";
 
 /**
- * Values in `extraEnv` on which Go ends the process before etcd runs. Go ignores what it cannot read in GOGC, GOMAXPROCS,
- * GOTRACEBACK and the other settings of GODEBUG.
+ * Values in `extraEnv` that make the Go runtime exit before etcd starts. Go ignores invalid values in GOGC, GOMAXPROCS,
+ * GOTRACEBACK and the other GODEBUG settings.
  */
 export function* goVariableProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   for (const [index, { name, value }] of spec.extraEnv.entries()) {
@@ -33,7 +33,7 @@ function memoryLimitProblem(value: string): RuleAndFix | undefined {
   if (value === "" || value === "off" || goByteCount(value) !== undefined) return undefined;
   const meant = meantNumber(value);
   return {
-    rule: "must be a whole number with one of the units B, KiB, MiB, GiB and TiB, or `off`: Go ends etcd on any other GOMEMLIMIT",
+    rule: "must be a whole number with one of the units B, KiB, MiB, GiB and TiB, or `off`: etcd exits on any other GOMEMLIMIT",
     fix: meant ? `Write \`${inGoUnits(meant)}\`` : "Write a size such as `1GiB`",
   };
 }
@@ -50,7 +50,7 @@ const GO_1_21 = "3.5.13";
 const GO_1_24 = { "3.5": "3.5.23", later: "3.6.5" };
 
 function debugProblem(value: string, version: string): RuleAndFix | undefined {
-  // Of two settings with the same name, the last one counts.
+  // If a setting appears twice, the last one wins.
   const last = (setting: RegExp): string | undefined =>
     value
       .split(",")
@@ -58,12 +58,12 @@ function debugProblem(value: string, version: string): RuleAndFix | undefined {
       ?.replace(/^\w+=/, "");
   const cgo = Number(last(/^cgocheck=[-+]?\d+$/));
   if (cgo > 1 && cgo < 2 ** 31 && isAtLeast(version, GO_1_21))
-    return { rule: `sets cgocheck to ${cgo} in GODEBUG, on which Go ends etcd`, fix: "Leave that setting out" };
+    return { rule: `sets cgocheck to ${cgo} in GODEBUG, which makes etcd exit`, fix: "Remove that setting" };
   const fips = last(/^fips140=/)?.replace(/#.*/, "") ?? "";
   const knowsFips = isAtLeast(version, minorOf(version) === "3.5" ? GO_1_24["3.5"] : GO_1_24.later);
   if (!knowsFips || /^(on|only|debug|off|)$/.test(fips)) return undefined;
   return {
-    rule: `sets fips140 to \`${fips}\` in GODEBUG, on which Go ends etcd`,
+    rule: `sets fips140 to \`${fips}\` in GODEBUG, which makes etcd exit`,
     fix: "Write `fips140=on` or `fips140=off`",
   };
 }

@@ -48,7 +48,7 @@ export function* hostsProblems(
     return;
   }
   const rule = "requires etcd:tls.ca or caKey: the program provides the certificates";
-  const fix = "Leave it out, or set one of the two";
+  const fix = "Remove it, or set one of the two";
   if (tls.clients?.length) yield problem("tls.clients", undefined, rule, fix);
   if (tls.certificates.length > 0) yield problem("tls.certificates", undefined, rule, fix);
   if (tls.rotate !== undefined) yield problem("tls.rotate", undefined, rule, fix);
@@ -66,12 +66,12 @@ function* loopbackProblems({ hosts, settings }: EtcdSpec): Iterable<ConfigProble
   if (!hosts!.plaintextOnLoopback) return;
   const path = "tls.client.plaintextOnLoopback";
   if (settings?.httpPort !== undefined) {
-    const rule = "cannot be combined with etcd:settings.httpPort: a port for gRPC alone cannot serve both schemes";
-    yield problem(path, true, rule, "Leave one of the two out");
+    const rule = "cannot be combined with etcd:settings.httpPort: a gRPC-only port cannot serve both schemes";
+    yield problem(path, true, rule, "Remove one of the two");
   }
   const shared = hosts!.members.find(({ listenAddress }) => /^(127\..*|0\.0\.0\.0|::)$/.test(listenAddress));
   if (!shared) return;
-  const rule = `needs a listener of its own on 127.0.0.1, but ${shared.name} listens on ${shared.listenAddress}`;
+  const rule = `needs a dedicated listener on 127.0.0.1, but ${shared.name} listens on ${shared.listenAddress}`;
   yield problem(
     path,
     true,
@@ -84,19 +84,19 @@ function* directoryProblems(directory: string, others: Record<string, string>): 
   for (const [key, folder] of Object.entries(others)) {
     if (!`${directory}/`.startsWith(`${folder}/`)) continue;
     const rule = `must not be in etcd:${key} (${folder}), where updates delete files`;
-    yield problem("backup.directory", directory, rule, "Choose another folder, best on another disk");
+    yield problem("backup.directory", directory, rule, "Choose another directory, preferably on another disk");
   }
 }
 
 function* binaryProblems({ path, file, sha256 }: HostsConfig["binary"]): Iterable<ConfigProblem> {
   if (file !== undefined && path !== undefined) {
     const rule = "cannot be combined with file: pulumi-etcd chooses the path of the copied file";
-    yield problem("binary.path", path, rule, "Leave one of the two out");
+    yield problem("binary.path", path, rule, "Remove one of the two");
   } else if (file !== undefined && sha256 === undefined) {
-    const fix = "Write what `sha256sum` prints for the file";
+    const fix = "Set it to the file's `sha256sum`";
     yield problem("binary.sha256", undefined, "is required with etcd:binary.file", fix);
   } else if (file === undefined && sha256 !== undefined) {
-    const fix = "Write the path of the file, or leave sha256 out";
+    const fix = "Write the path of the file, or remove sha256";
     yield problem("binary.file", undefined, "is required with etcd:binary.sha256", fix);
   }
 }

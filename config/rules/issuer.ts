@@ -15,7 +15,7 @@ export function* issuerRefProblems({ apiGroup, kind }: IssuerRefInput, path: str
   yield problem(`${path}.kind`, kind, rule, fix);
 }
 
-/** Rules for the CA of an issuer that the program creates. `path`: where its keys are. */
+/** Rules for the CA of an issuer that the program creates. `path`: the config path of its keys. */
 export function* issuerSettingsProblems({ privateKey, issuerRef }: IssuerInput, path: string): Iterable<ConfigProblem> {
   yield* keyProblems(privateKey, joinPath(path, "privateKey"));
   if (issuerRef) yield* issuerRefProblems(issuerRef, joinPath(path, "issuerRef"));
@@ -27,17 +27,17 @@ export function* ownIssuerProblems(tls: TlsInput, spec: TlsSpec): Iterable<Confi
   yield* issuerSettingsProblems(tls.issuer!, "tls.issuer");
   for (const { path, issuerRef } of listedLeaves(tls)) {
     const rule = "cannot be combined with etcd:tls.issuer, which issues every certificate";
-    if (issuerRef) yield problem(`${path}.issuerRef`, issuerRef, rule, "Leave it out");
+    if (issuerRef) yield problem(`${path}.issuerRef`, issuerRef, rule, "Remove it");
   }
   const leaves = ownCertificates(spec);
   const namesake = leaves.find(({ commonName }) => commonName === issuer.commonName);
   if (namesake) {
-    const rule = `must differ from the common name of the ${namesake.alias} certificate, otherwise that does not verify`;
+    const rule = `must differ from the common name of the ${namesake.alias} certificate, otherwise that certificate does not verify`;
     yield problem("tls.issuer.commonName", issuer.commonName, rule, "Choose another name for one of the two");
   }
   const longest = Math.max(...leaves.map(({ duration = LEAF_DURATION }) => durationSeconds(duration)!));
   if (durationSeconds(issuer.duration)! >= longest) return;
   const rule = `must not be shorter than the longest duration of a certificate, which is ${Math.ceil(longest / 3600)}h`;
-  const fix = "Lengthen it, or shorten the durations in etcd:tls.certificates and etcd:tls.clients";
+  const fix = "Increase it, or shorten the durations in etcd:tls.certificates and etcd:tls.clients";
   yield problem("tls.issuer.duration", issuer.duration, rule, fix);
 }

@@ -2,16 +2,16 @@ import { type ConfigProblem, problem } from "../problems";
 import { certificateOf } from "../source";
 import type { EtcdSpec } from "../types";
 
-/** Settings of `monitoring` with which Prometheus could not read the metrics, or would alert about nothing. */
+/** `monitoring` settings that would leave Prometheus unable to scrape the members, or the alerts without metrics. */
 export function* monitoringProblems({ monitoring, tls }: EtcdSpec): Iterable<ConfigProblem> {
   if (monitoring?.rules && !monitoring.podMonitor) {
     const rule = "needs etcd:monitoring.podMonitor: the alerts use the metrics that Prometheus reads through it";
-    yield problem("monitoring.rules", undefined, rule, "Add `podMonitor: {}`, or leave the key out");
+    yield problem("monitoring.rules", undefined, rule, "Add `podMonitor: {}`, or remove the key");
   }
   if (!monitoring?.tls) return;
   if (!tls) {
     const rule = "needs etcd:tls: without it, members have no certificate";
-    yield problem("monitoring.tls", true, rule, "Add etcd:tls, or leave the key out");
+    yield problem("monitoring.tls", true, rule, "Add etcd:tls, or remove the key");
   } else if (monitoring.podMonitor && tls.client.auth === "required" && !certificateOf(tls, "metrics-exporter")) {
     const rule = "needs a certificate for Prometheus, because members refuse clients without one";
     const fix = tls.secrets

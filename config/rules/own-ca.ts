@@ -28,20 +28,20 @@ function* unsupported(certificate: ListedLeaf, path: string): Iterable<ConfigPro
   const { issuerRef, emailAddresses = [], privateKey } = certificate;
   if (issuerRef) {
     const rule = "cannot be combined with etcd:tls.ca, which issues every certificate";
-    yield problem(`${path}.issuerRef`, issuerRef, rule, "Leave it out");
+    yield problem(`${path}.issuerRef`, issuerRef, rule, "Remove it");
   }
   if (emailAddresses.length > 0) {
     const rule = "cannot be combined with etcd:tls.ca: @pulumi/tls supports only DNS names, IP addresses and URIs";
-    yield problem(`${path}.emailAddresses`, emailAddresses, rule, "Leave it out, or use a cert-manager issuer");
+    yield problem(`${path}.emailAddresses`, emailAddresses, rule, "Remove it, or use a cert-manager issuer");
   }
   if (privateKey?.rotationPolicy !== undefined) {
     const rule =
       "cannot be combined with etcd:tls.ca: a key is kept until etcd:tls.rotate, the algorithm or the size changes";
-    yield problem(`${path}.privateKey.rotationPolicy`, privateKey.rotationPolicy, rule, "Leave it out");
+    yield problem(`${path}.privateKey.rotationPolicy`, privateKey.rotationPolicy, rule, "Remove it");
   }
 }
 
-/** @pulumi/tls has lifetimes in hours. */
+/** @pulumi/tls takes lifetimes in whole hours. */
 function* hourProblems(made: CaSpec | LeafSpec, path: string): Iterable<ConfigProblem> {
   const wrong = (["duration", "renewBefore"] as const).find((key) => durationSeconds(made[key]!)! % 3600 !== 0);
   if (wrong) {
@@ -78,12 +78,12 @@ function* outlivingCertificates(tls: TlsInput, ca: CaSpec, certificates: LeafSpe
     const path = pathOf(tls, alias, "duration");
     if (!path) continue;
     const rule = `must not be longer than the CA's, which is ${ca.duration}`;
-    yield problem(path, duration, rule, "Shorten it, or lengthen etcd:tls.ca.duration");
+    yield problem(path, duration, rule, "Shorten it, or increase etcd:tls.ca.duration");
   }
   const withDefault = tooLong.find(({ alias }) => !pathOf(tls, alias, "duration"));
   if (withDefault) {
     const rule = `must not be shorter than the duration of the ${withDefault.alias} certificate, which is ${withDefault.duration}`;
-    const fix = "Lengthen it, or set a shorter duration for every certificate in etcd:tls.certificates";
+    const fix = "Increase it, or set a shorter duration for every certificate in etcd:tls.certificates";
     yield problem("tls.ca.duration", ca.duration, rule, fix);
   }
 }

@@ -7,7 +7,7 @@ import type { EtcdSpec } from "../types";
 const PATH = "pod.spec";
 const IF_NEWER = "If your Kubernetes is newer and accepts it, ignore this warning: the value is passed on";
 
-/** The fields that have rules here, once they fit the schema. */
+/** The fields that have extra rules here, checked after schema validation. */
 interface Judged {
   dnsPolicy?: string;
   dnsConfig?: { nameservers?: string[] };
@@ -33,7 +33,9 @@ export function podSpecProblems(spec: EtcdSpec): ConfigProblem[] {
   return [...reserved, ...unfit, ...harmful].map(withoutContents);
 }
 
-/** What the schema lacks is left to the API server, so that a newer Kubernetes needs no newer release of this package. */
+/**
+ * Fields unknown to the schema are left to the API server, so that a newer Kubernetes works without a package upgrade.
+ */
 export function podSpecWarnings({ pod }: EtcdSpec): ConfigProblem[] {
   return kubernetesFindings("PodSpec", pod?.spec, PATH, IF_NEWER).map(({ found }) => found);
 }
@@ -63,10 +65,10 @@ function* hostProblems({ hostNetwork, os, setHostnameAsFQDN }: Judged, spec: Etc
     yield problem(`${PATH}.hostNetwork`, true, rule, "To reach the members from outside, set etcd:service.type");
   }
   if (os && os.name !== "linux")
-    yield problem(`${PATH}.os.name`, os.name, "must be linux, because members run only there", "Write `linux`");
+    yield problem(`${PATH}.os.name`, os.name, "must be linux, because members run only on Linux", "Write `linux`");
   const host = memberHost(spec, spec.replicas - 1);
   if (setHostnameAsFQDN && host.length > 64) {
-    const rule = `would keep the pods from starting, because a hostname has at most 64 characters, and ${host} has ${host.length}`;
+    const rule = `would keep the pods from starting, because a hostname can have at most 64 characters, and ${host} has ${host.length}`;
     yield problem(`${PATH}.setHostnameAsFQDN`, true, rule, "Remove it");
   }
 }

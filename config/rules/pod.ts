@@ -8,13 +8,13 @@ interface Container {
   ports?: unknown;
 }
 
-/** What the pod has before a container is added. */
+/** The container names and ports that are already in use in the pod. */
 interface Taken {
   names: Set<unknown>;
   ports: unknown[];
 }
 
-/** Rules without which the first restarted member would not start. The API server checks everything else. */
+/** Mistakes that would keep the first restarted member from starting. The API server checks everything else. */
 export function* podProblems(pod: PodSpec, spec: Pick<EtcdSpec, "monitoring" | "settings">): Iterable<ConfigProblem> {
   const ports = [...fixedPorts(spec), ...httpPorts(spec)];
   const taken = { names: new Set<unknown>(["etcd"]), ports };
@@ -25,14 +25,14 @@ export function* podProblems(pod: PodSpec, spec: Pick<EtcdSpec, "monitoring" | "
   }
   for (const [index, { name }] of (pod.volumes ?? []).entries()) {
     if (typeof name === "string" && name !== "data" && !name.startsWith("tls-")) continue;
-    const rule = "must be a name, and neither `data` nor begin with `tls-`, which are the members' own volumes";
+    const rule = "must be set, and must not be `data` or begin with `tls-`: the members' own volumes use these names";
     yield problem(`pod.volumes[${index}].name`, name, rule, "Choose another name");
   }
 }
 
 function* containerProblems(path: string, { name, image, ports }: Container, taken: Taken): Iterable<ConfigProblem> {
   if (typeof name !== "string" || taken.names.has(name)) {
-    const rule = "must be a name that no other container of the pod has, and etcd's own container is `etcd`";
+    const rule = "must be set and unique in the pod, where etcd's own container is named `etcd`";
     yield problem(`${path}.name`, name, rule, "Choose another name");
   }
   taken.names.add(name);
@@ -41,7 +41,7 @@ function* containerProblems(path: string, { name, image, ports }: Container, tak
   for (const [index, port] of (Array.isArray(ports) ? ports : []).entries()) {
     const containerPort: unknown = port?.containerPort;
     if (!taken.ports.includes(containerPort)) continue;
-    const rule = "is a port of etcd, and all containers of a pod share their ports";
+    const rule = "is used by etcd, and all containers in a pod share their ports";
     yield problem(`${path}.ports[${index}].containerPort`, containerPort, rule, "Choose another port");
   }
 }
@@ -49,6 +49,6 @@ function* containerProblems(path: string, { name, image, ports }: Container, tak
 export function* livenessProblems({ pod, replicas }: EtcdSpec): Iterable<ConfigProblem> {
   if (pod?.liveness !== "leader" || replicas !== 2) return;
   const rule =
-    "cannot help the clients of two members: neither has a leader without the other, so a slow restart of one would restart both";
+    "does not help in a two-member cluster: neither has a leader without the other, so a slow restart of one would restart both";
   yield problem("pod.liveness", pod.liveness, rule, "Write `process`, or set etcd:replicas to 3");
 }

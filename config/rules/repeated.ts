@@ -1,6 +1,6 @@
 import { type ConfigProblem, problem } from "../problems";
 
-/** Items of a config list that have the same value of a field as an item before them. */
+/** Items of a config list that repeat an earlier item's value for a field. */
 export function* repeated<K extends string>(
   list: string,
   field: K,

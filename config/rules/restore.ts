@@ -10,26 +10,26 @@ export function* requestProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   yield* restoreProblems(spec);
 }
 
-/** What does not fit a cluster that gets its data from a snapshot, or from one member that is left. */
+/** Settings that conflict with restoring from a snapshot or from a surviving member. */
 function* restoreProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   const { backup, rollout, replicas, version } = spec;
   const snapshot = backup?.restore?.snapshot;
   const { recover } = rollout;
   if (recover !== undefined) {
-    yield* memberProblems(spec, "rollout.recover", recover, "Write the name of the member whose data is left");
+    yield* memberProblems(spec, "rollout.recover", recover, "Write the name of the member whose data survived");
     if (snapshot !== undefined) {
-      const rule = "cannot be combined with etcd:backup.restore: the cluster gets its data from one of the two";
-      yield problem("rollout.recover", recover, rule, "Leave one of the two out");
+      const rule = "cannot be combined with etcd:backup.restore: the cluster can have only one data source";
+      yield problem("rollout.recover", recover, rule, "Remove one of the two");
     }
   }
   const floor = promotionFloor(version);
   if ((recover ?? snapshot) === undefined || replicas === 1 || floor === undefined) return;
   const key = recover === undefined ? "etcd:backup.restore" : "etcd:rollout.recover";
   const rule = `must be ${floor} or later for ${key}, because ${promotionRisk(version)}`;
-  yield problem("version", version, rule, `Set it to ${floor} or later, or leave ${key} out`);
+  yield problem("version", version, rule, `Set it to ${floor} or later, or remove ${key}`);
 }
 
-/** The value must name a member. `meant`: which one. */
+/** The value must name a member. `meant`: advice on which member to name. */
 function* memberProblems(
   spec: EtcdSpec,
   key: string,
@@ -42,6 +42,6 @@ function* memberProblems(
     key,
     value,
     `must name a member of the cluster: ${names.join(", ")}`,
-    `${meant}. Remove the key if it is left from an earlier update`,
+    `${meant}. Remove the key if it is left over from a previous update`,
   );
 }

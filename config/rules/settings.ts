@@ -9,7 +9,7 @@ import { diskSpaceWarnings } from "./disk-space";
 import { optionsOf } from "./etcd-flags";
 import { hasReference } from "./spellings";
 
-/** From etcd's documentation ("System limits") and its source: etcd warns at its start about larger values. */
+/** From etcd's documentation ("System limits") and its source: etcd warns about larger values at startup. */
 const SUGGESTED_QUOTA = "8Gi";
 const SUGGESTED_REQUEST = "10Mi";
 
@@ -30,10 +30,10 @@ export function* settingsProblems(settings: ClusterConfig["settings"], spec: Etc
 function* httpPortProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   const port = spec.settings?.httpPort;
   if (port === undefined || !fixedPorts(spec).includes(port)) return;
-  yield problem("settings.httpPort", port, "is a port that the members use already", "Write another, such as `2383`");
+  yield problem("settings.httpPort", port, "is a port that the members already use", "Choose another, such as `2383`");
 }
 
-/** etcd exits if some options are set twice; for others the last value wins, unseen. */
+/** etcd exits if certain options are set twice; for the rest, the last value silently wins. */
 function* doubledSettings(spec: EtcdSpec): Iterable<ConfigProblem> {
   for (const [flag, value] of Object.entries(spec.extraArgs)) {
     const options = optionsOf(flag, value);
@@ -59,7 +59,7 @@ function* compactionProblems({
   const path = "settings.autoCompaction.retention";
   if (retention === "0") return;
   if (retention === undefined) {
-    const fix = "Write how much history to keep, such as `1h`, or leave mode out";
+    const fix = "Write how much history to keep, such as `1h`, or remove mode";
     if (mode) yield problem(path, undefined, "is required with mode, because without it etcd compacts nothing", fix);
   } else if (mode === "revision") {
     const fix = "Write a number such as `10000`, or set mode to periodic";
@@ -72,8 +72,8 @@ function* compactionProblems({
 }
 
 /**
- * The two times of the members in milliseconds, also if they are set in `extraArgs`. The state of an earlier release may have
- * one that etcd cannot read: the timeout is 0 then, with which no member runs either.
+ * The heartbeat interval and election timeout in milliseconds, from `settings` or `extraArgs`. State from an older
+ * release may have a value that etcd cannot parse. The timeout is then 0, which no member can run with either.
  */
 export function electionTimes(spec: EtcdSpec): { heartbeat: number; election: number } {
   const flags = chosenFlags(spec);
@@ -86,14 +86,14 @@ export function electionTimes(spec: EtcdSpec): { heartbeat: number; election: nu
   return heartbeat > 0 && election > 0 ? { heartbeat, election } : { heartbeat: HEARTBEAT, election: 0 };
 }
 
-/** Times with which etcd exits: the first member that restarts would stay down. */
+/** Timings that make etcd exit: the first member to restart would stay down. */
 function* electionProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   const { heartbeat, election } = electionTimes(spec);
   const [path, value] = electionKey(spec);
   const isUnknown = ["heartbeat-interval", "election-timeout"].some((flag) =>
     hasReference(spec.extraArgs[flag] ?? "", spec),
   );
-  // A time that etcd cannot read is a problem of its flag.
+  // An unparsable value is reported as a problem with its flag.
   if (isUnknown || election === 0) return;
   if (5 * heartbeat > election) {
     const rule = `leads to an election timeout of ${election}ms and a heartbeat interval of ${heartbeat}ms, and etcd exits if the timeout is less than 5 times the interval`;
@@ -105,7 +105,7 @@ function* electionProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   }
 }
 
-/** The config key to name in a message about the two times, and its value. */
+/** The config key to name in a message about the heartbeat interval and election timeout, and its value. */
 export function electionKey(spec: EtcdSpec): [path: string, value: unknown] {
   const set = placeOf(spec, "election-timeout") ?? placeOf(spec, "heartbeat-interval");
   return set ?? ["settings.electionTimeout", undefined];
@@ -128,7 +128,7 @@ function* quotaProblems({ settings, storage: { size } }: EtcdSpec): Iterable<Con
   yield problem("settings.quota", quota, rule, fix);
 }
 
-/** Accepted settings that etcd advises against, or that the volume has no room for. */
+/** Valid settings that etcd advises against, or that the volume is too small for. */
 export function* settingsWarnings(spec: EtcdSpec): Iterable<ConfigProblem> {
   const { quota = "0", maxRequestSize = "0" } = spec.settings ?? {};
   yield* diskSpaceWarnings(spec);

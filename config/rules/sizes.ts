@@ -8,14 +8,14 @@ const MI = 1024 ** 2;
 const LEAST_FOR_ETCD = 6 * MI;
 /** With less memory, the container runtime is killed while it starts any program. */
 const LEAST_FOR_CONTAINER = MI;
-/** One block of a file system, which the first byte or folder takes. */
+/** One file system block, the minimum that a file or directory takes. */
 const LEAST_ON_DISK = 4096;
 
 /** A number of bytes in the config. */
 interface Size {
   path: string;
   value: unknown;
-  /** Present if it is a limit of a pod that runs: with less, the pod fails in this way. */
+  /** Set for a limit on a pod that will run: below `least`, the pod fails with `result`. */
   fatal?: { least: number; result: string } | undefined;
 }
 
@@ -30,12 +30,12 @@ interface Volume {
   ephemeral?: { volumeClaimTemplate?: { spec?: Container } };
 }
 
-/** Limits with which a pod cannot run. Mostly their unit is missing, or is `m`, which means thousandths. */
+/** Limits too low for a pod to run. Usually the unit is missing, or is `m`, which means thousandths. */
 export function* sizeProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   for (const size of sizesOf(spec)) if (isFatal(size)) yield tooSmall(size, `: ${size.fatal!.result}`);
 }
 
-/** Other sizes that nobody can mean. Kubernetes takes them, and many provisioners round a volume up. */
+/** Other implausibly small sizes. Kubernetes accepts them, and many provisioners round a volume up. */
 export function* sizeWarnings(spec: EtcdSpec): Iterable<ConfigProblem> {
   for (const size of sizesOf(spec)) if (isBelow(size, MI) && !isFatal(size)) yield tooSmall(size, "");
 }

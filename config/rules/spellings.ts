@@ -1,9 +1,11 @@
 import { goDuration } from "../go-values";
 import type { EtcdSpec } from "../types";
 
-/** What people probably mean by a value that a program does not read. It only serves to propose the right one. */
+/** Guesses what the user meant by an invalid value. Used only to suggest the correct one. */
 
-/** Whether Kubernetes replaces a part of an argument or a variable, as in `$(LIMIT)`. On hosts, the text stays as it is. */
+/**
+ * Whether Kubernetes expands a reference such as `$(LIMIT)` in an argument or variable. On hosts, nothing is expanded.
+ */
 export function hasReference(value: string, { hosts }: Pick<EtcdSpec, "hosts">): boolean {
   return !hosts && /\$\([^)]+\)/.test(value);
 }

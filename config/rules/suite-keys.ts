@@ -27,7 +27,7 @@ export function isServed({ alias }: Pick<CertificateSpec, "alias">): boolean {
 /** Certificates whose key fits none of the chosen suites: every handshake would fail. */
 export function* suiteKeyProblems({ tls, extraArgs }: Pick<EtcdSpec, "tls" | "extraArgs">): Iterable<ConfigProblem> {
   const keys = servableKeys({ tls, extraArgs });
-  // The algorithm of a given certificate is known only when its Secret is read.
+  // The algorithm of a supplied certificate is known only when its Secret is read.
   if (!tls || !keys || certificateSource(tls) === "secrets") return;
   for (const { alias, privateKey } of tls.certificates.filter(isServed)) {
     if (keys.includes(privateKey.algorithm)) continue;

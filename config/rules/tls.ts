@@ -48,7 +48,7 @@ export function* sourceProblems(tls: TlsInput): Iterable<ConfigProblem> {
   }
 }
 
-/** Rules that need more than one field of `tls`. `spec` is the spec that the config leads to. */
+/** Rules that involve more than one field of `tls`. `spec` is the spec built from the config. */
 export function* tlsProblems(
   tls: TlsInput,
   spec: Pick<EtcdSpec, "name" | "extraArgs" | "tls">,
@@ -74,7 +74,7 @@ export function* tlsProblems(
 }
 
 function* qualifiedNameProblems(tls: TlsSpec): Iterable<ConfigProblem> {
-  const fix = 'Give the application another name, or set its commonName; with "", it logs in with a password';
+  const fix = 'Rename the application, or set its commonName; with "", it logs in with a password';
   for (const [index, { commonName }] of (tls.clients ?? []).entries()) {
     const refused = (rule: string): ConfigProblem =>
       problem(`tls.clients[${index}].commonName`, commonName, `${rule} (see etcd:tls.qualifiedNamesOnly)`, fix);
@@ -95,7 +95,7 @@ function* restartProblems({ clients = [] }: TlsInput, name: string): Iterable<Co
 
 function* givenSecretProblems(tls: TlsInput, name: string): Iterable<ConfigProblem> {
   const rule = "cannot be combined with etcd:tls.secrets: those certificates are issued elsewhere";
-  const fix = "Leave it out, and change the certificates where they are issued";
+  const fix = "Remove it, and change the certificates where they are issued";
   if (tls.certificates.length > 0) yield problem("tls.certificates", undefined, rule, fix);
   if (tls.clients?.length) yield problem("tls.clients", undefined, rule, fix);
   if (tls.qualifiedNamesOnly) yield problem("tls.qualifiedNamesOnly", true, rule, fix);
@@ -109,7 +109,7 @@ function* givenSecretProblems(tls: TlsInput, name: string): Iterable<ConfigProbl
   }
 }
 
-/** cert-manager would reissue two Certificates with the same Secret in turns, forever. */
+/** cert-manager would endlessly reissue two Certificates that share a Secret. */
 function* sharedSecrets(tls: TlsInput, spec: Pick<EtcdSpec, "name" | "tls">): Iterable<ConfigProblem> {
   const source = certificateSource(tls);
   const listed = listedLeaves(tls);
@@ -126,7 +126,7 @@ function* sharedSecrets(tls: TlsInput, spec: Pick<EtcdSpec, "name" | "tls">): It
       continue;
     }
     const rule = `must be a Secret for one certificate only, but ${owner} uses it, too`;
-    yield problem(`${path}.secretName`, secretName, rule, "Choose another name, or leave the key out");
+    yield problem(`${path}.secretName`, secretName, rule, "Choose another name, or remove the key");
   }
 }
 
@@ -135,7 +135,7 @@ function* sameAsProblems(certificate: Omit<ListedLeaf, "path">, path: string): I
   const { alias, sameAs, ...settings } = certificate;
   if (sameAs === undefined) return;
   if (alias !== "client") {
-    yield problem(`${path}.sameAs`, sameAs, "is only possible for the alias client", "Leave it out");
+    yield problem(`${path}.sameAs`, sameAs, "is allowed only for the `client` alias", "Remove it");
     return;
   }
   const setting = Object.entries(settings).find(([, value]) => value !== undefined);
@@ -144,15 +144,15 @@ function* sameAsProblems(certificate: Omit<ListedLeaf, "path">, path: string): I
   yield problem(`${path}.${setting[0]}`, setting[1], "cannot be combined with sameAs", fix);
 }
 
-/** Lists of cipher suites with which etcd does not start. */
+/** Cipher suite lists that keep etcd from starting. */
 export function* cipherProblems({
   cipherSuites,
   minVersion,
 }: Pick<TlsInput, "cipherSuites" | "minVersion">): Iterable<ConfigProblem> {
   if (cipherSuites.length === 0) return;
   if (minVersion === "TLS1.3") {
-    const rule = "cannot be combined with minVersion TLS1.3, whose suites cannot be chosen: etcd would not start";
-    yield problem("tls.cipherSuites", cipherSuites, rule, "Leave it out, or set etcd:tls.minVersion to TLS1.2");
+    const rule = "cannot be combined with minVersion TLS1.3, whose suites are not configurable: etcd would not start";
+    yield problem("tls.cipherSuites", cipherSuites, rule, "Remove it, or set etcd:tls.minVersion to TLS1.2");
   } else if (!cipherSuites.some((suite) => HTTP2_SUITES.includes(suite))) {
     const rule = `must have one of the suites that HTTP/2 requires: ${HTTP2_SUITES.join(" or ")}`;
     yield problem("tls.cipherSuites", cipherSuites, rule, "Add one of them");

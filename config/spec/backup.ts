@@ -4,7 +4,7 @@ import type { BackupSpec, BucketSpec, RetentionSpec, SnapshotPlace } from "../ty
 
 type BackupConfig = NonNullable<ClusterConfig["backup"]>;
 
-/** The section `backup` with its defaults. */
+/** The `backup` section with its defaults. */
 export function backupSpec(config: BackupConfig, identity: Identity): BackupSpec {
   const { schedule, retention, volume, s3, remote, before, restore, image } = config;
   const common = {
@@ -19,7 +19,7 @@ export function backupSpec(config: BackupConfig, identity: Identity): BackupSpec
   if (s3 || remote) {
     return {
       ...common,
-      // The bucket may have rules of its own for old objects.
+      // The bucket may have its own lifecycle rules.
       retention: retentionSpec(retention),
       s3: s3 && bucketSpec(s3, identity),
       remote,

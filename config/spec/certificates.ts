@@ -46,7 +46,7 @@ const USAGES: Record<Alias, string[]> = {
 const OWN_LEAF_DURATION = "8760h";
 
 /**
- * The section `tls` of the spec, with every default filled in. Expects one source of certificates.
+ * The `tls` section of the spec, with every default filled in. Expects exactly one certificate source.
  *
  * @param sans names and addresses that the cluster needs in a certificate
  */
@@ -76,7 +76,7 @@ export function tlsSpec(given: TlsInput, cluster: Identity, sans: (alias: Alias)
   };
 }
 
-/** As a listed name, it is admitted before certificates get it, and until they have lost it. */
+/** Lists the qualified client name, so that members admit it before certificates gain it and until they lose it. */
 function admittingOwnClients(tls: TlsInput, cluster: Identity): TlsInput {
   const { allowedNames } = tls.client;
   if (!tls.qualifiedNamesOnly || !allowedNames) return tls;
@@ -101,7 +101,7 @@ function addedMetadata({ labels = {}, annotations = {} }: AddedMetadata = {}): A
   return given.length > 0 ? Object.fromEntries(given) : undefined;
 }
 
-/** Whom the two ports admit. */
+/** Who may connect to the client and peer ports. */
 export function admissionSpec({
   client: { allowedNames, ...client },
   peer,
@@ -125,7 +125,7 @@ function caSpec({ generation, duration, renewBefore, ...input }: CaInput, name: 
   };
 }
 
-/** Copies of Secrets that are maintained elsewhere. */
+/** Copies of externally managed Secrets. */
 function copies(secrets: NonNullable<TlsInput["secrets"]>, cluster: Identity): CertificateSpec[] {
   const given = ALIASES.filter((alias) => secrets[alias] !== undefined);
   return given.map((alias) => givenCertificate(alias, leafSecretName(cluster, alias, "secrets")));
@@ -174,9 +174,9 @@ function certificateSpec<A extends LeafAlias>(
   const short = applicationOf(alias) ?? defaultCommonName(role, cluster);
   const commonName = input.commonName ?? (tls.qualifiedNamesOnly ? qualifiedCommonName(alias, short, cluster) : short);
   const isClient = role !== "server" && role !== "peer";
-  // On the metrics port, etcd refuses a certificate with DNS names unless one of them leads to the caller's address.
+  // On the metrics port, etcd rejects a certificate with DNS names unless one of them resolves to the caller's address.
   const isQualified = tls.qualifiedNamesOnly && (role !== "metrics-exporter" || commonName === "");
-  // Applications always have the name, so that they need no new certificate when names begin to matter.
+  // Applications always get the name, so that restricting names later needs no new certificate.
   const isNamed = role !== alias || (isClient && (tls.client.allowedNames !== undefined || isQualified));
   const clientName = tls.qualifiedNamesOnly ? qualifiedClientName(cluster) : ownClientName(cluster);
   const required = [...sans.dnsNames, ...(isNamed ? [clientName] : [])];
@@ -204,7 +204,10 @@ function certificateSpec<A extends LeafAlias>(
   };
 }
 
-/** The cluster's own certificates go without one that is too long. An application would lose its user, which a rule refuses. */
+/**
+ * The cluster's own certificates omit a common name that is too long. An application would lose its user, so a rule
+ * rejects that case.
+ */
 function qualifiedCommonName(alias: LeafAlias, short: string, cluster: Identity): string {
   const name = qualifiedName(cluster, short);
   return name.length > MAX_COMMON_NAME && applicationOf(alias) === undefined ? "" : name;
@@ -217,14 +220,14 @@ function defaultCommonName(alias: Alias, cluster: Identity): string {
     case "peer":
       return headlessServiceName(cluster);
     case "client":
-      // etcd takes the common name as the user, and root is etcd's administrator.
+      // etcd uses the common name as the user name, and root is etcd's administrator.
       return "root";
     case "metrics-exporter":
       return "metrics-exporter";
   }
 }
 
-/** A part of a Go duration, in whole hours. */
+/** A fraction of a Go duration, in whole hours. */
 function fraction(duration: string, divisor: number): string {
   return `${Math.floor(hoursOf(duration) / divisor)}h`;
 }

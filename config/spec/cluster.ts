@@ -33,15 +33,15 @@ export interface ParsedConfig {
   spec: EtcdSpec;
   /** Whether Pulumi refuses to delete the workload. Not part of the spec: nothing in the cluster depends on it. */
   protect: boolean;
-  /** The owner to take the cluster over from. Not part of the spec. */
+  /** The owner to adopt the cluster from. Not part of the spec. */
   adopt?: string;
   warnings: ConfigProblem[];
 }
 
 /**
- * The spec for a stack config, with every default filled in. `raw` has the keys without the prefix `etcd:`.
+ * The spec for a stack config, with every default filled in. `raw` has the keys without the `etcd:` prefix.
  *
- * @throws ConfigError with the problems of all single keys; if there are none, with the problems between keys
+ * @throws ConfigError with all problems in individual keys or, if there are none, with the conflicts between keys
  */
 export function parseSpec(raw: Record<string, unknown>): ParsedConfig {
   const { clusterConfig, readConfig } = schemas();
@@ -117,17 +117,17 @@ export function clusterSpec(config: ClusterConfig): EtcdSpec {
   return withPeerDefault(spec, tls?.peer?.membersOnly, !tls?.secrets);
 }
 
-/** An empty map asks for nothing. */
+/** An empty map requests no maintenance. */
 export function maintenanceSpec(maintenance: ClusterConfig["maintenance"]): MaintenanceSpec | undefined {
   return whatIsSet<MaintenanceSpec>(maintenance, {});
 }
 
-/** Absent if nothing is asked for. An empty map asks for an object with every default. */
+/** Absent if nothing is enabled. An empty map enables an object with all its defaults. */
 function monitoringSpec({ tls, podMonitor, rules }: ClusterConfig["monitoring"] = {}): MonitoringSpec | undefined {
   return tls || podMonitor || rules ? { tls: tls || undefined, podMonitor, rules } : undefined;
 }
 
-/** Without empty maps and lists, and without defaults that are written out: they change no object. */
+/** Drops empty maps, empty lists and explicitly set defaults, because they change no object. */
 function whatIsSet<T extends object>(section: object | undefined, defaults: Record<string, unknown>): T | undefined {
   const isSet = ([key, value]: [string, unknown]) =>
     value !== undefined &&

@@ -3,13 +3,13 @@ import { canAdmitOnlyMembers, sharesServerCertificate } from "../rules";
 import type { EtcdSpec } from "../types";
 
 /*
- * What `defaults: 2` stands for. It is frozen: another value here would restart the members of everybody who has the key, so a
- * better default belongs into a third set.
+ * The values of `defaults: 2`. They are frozen: changing one would restart every cluster that sets the key, so a better
+ * default belongs in a third set.
  */
 
 const RETENTION = "1h";
 
-/** Only a preference, so that it holds on nodes without zones, too. A zone that is down does not count. */
+/** Only a preference, so that pods also schedule on nodes without zones. A zone that is down does not count. */
 const OVER_ZONES = {
   topologyKey: "topology.kubernetes.io/zone",
   maxSkew: 1,
@@ -17,7 +17,7 @@ const OVER_ZONES = {
   nodeTaintsPolicy: "Honor",
 };
 
-/** The config as if the user had written out the set that `defaults` selects, apart from `withPeerDefault`. */
+/** The config with the set that `defaults` selects applied, except for `withPeerDefault`. */
 export function withClusterDefaults(config: ClusterConfig): ClusterConfig {
   if (config.defaults !== 2) return config;
   const { service, pod, tls, migrate } = config;
@@ -46,14 +46,15 @@ function withCompaction({ settings, extraArgs }: ClusterConfig | HostsConfig): C
 
 type Application = NonNullable<TlsInput["clients"]>[number];
 
-/** Java reads no other format without a library. */
+/** Java cannot read any other key format without a library. */
 function withPkcs8(application: Application): Application {
   return { ...application, privateKey: { algorithm: "RSA", encoding: "PKCS8", ...application.privateKey } };
 }
 
 /**
- * Admits only members on the peer port, unless the config decides that. It takes the finished spec, because the names in the
- * certificates decide whether it can work. `issuesAll`: whether every member's certificate has the names that this package asks for.
+ * Admits only members on the peer port, unless the config sets this explicitly. Takes the finished spec, because the
+ * names in the certificates decide whether it can work. `issuesAll`: whether every member certificate has the names
+ * that this package requests.
  */
 export function withPeerDefault(spec: EtcdSpec, chosen: boolean | undefined, issuesAll: boolean): EtcdSpec {
   if (!spec.defaults || !spec.tls || chosen !== undefined) return spec;

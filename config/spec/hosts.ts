@@ -18,12 +18,12 @@ export interface ParsedHosts {
   access: HostsAccess;
   /** The certificates to issue, and the CA of `tls.ca`. Absent if the program provides them. Not part of the spec. */
   own?: TlsSpec;
-  /** Absent: it depends on the release that has created the stack. */
+  /** Absent: depends on the release that created the stack. */
   rollCall?: boolean | undefined;
   warnings: ConfigProblem[];
 }
 
-/** The certificates that the program provides. The server's is used for those that are missing. */
+/** The certificates that the program supplies. The server certificate is used for any that are missing. */
 export type ProvidedCertificates = readonly Exclude<Alias, "metrics-exporter">[];
 
 /** Shown in messages, and part of the cluster's token. */
@@ -64,7 +64,7 @@ function parsed(given: HostsConfig, provided: ProvidedCertificates): ParsedHosts
   const config = withHostsDefaults(given);
   const own = ownTls(config);
   const separate = own ? ownCertificates(own).map(({ alias }) => roleOf(alias)) : provided;
-  // An adopted etcd restarts onto its new units with the certificates that it had.
+  // An adopted etcd keeps its existing certificates when it restarts under the new units.
   const issuesAll = own !== undefined && config.adopt !== "true";
   const spec = withPeerDefault(clusterSpec(config, separate), config.tls?.peer?.membersOnly, issuesAll);
   refuse(withoutUnknownValues(hostsProblems(config, spec, own, provided), spec));
@@ -75,7 +75,7 @@ function parsed(given: HostsConfig, provided: ProvidedCertificates): ParsedHosts
 function ownTls({ name, hosts, tls }: HostsConfig): TlsSpec | undefined {
   if (!tls?.ca) return undefined;
   const sans = hostSans({ members: hosts.map(hostSpec) }, tls);
-  // Hosts have no domain that common names could end with.
+  // Hosts have no domain to qualify common names with.
   const input = { ...asTlsInput(tls), qualifiedNamesOnly: false };
   const identity = { name, namespace: NAMESPACE, clusterDomain: "" };
   return plainJson(tlsSpec(input, identity, (alias) => (alias === "client" ? NO_SANS : sans)));
@@ -93,7 +93,7 @@ export function hostSans(
   return { dnsNames: [...new Set(names)], ipAddresses: [...new Set(ips)] };
 }
 
-/** `separate`: the certificates that exist; the others are the server's. */
+/** `separate`: the certificates that exist; the remaining aliases use the server certificate. */
 function clusterSpec(config: HostsConfig, separate: readonly Alias[]): EtcdSpec {
   const hosts = hostsSpec(config);
   return finishSpec({
@@ -119,7 +119,7 @@ function hostsSpec({ hosts, binary, dataDir, configDir, service, user, tls }: Ho
   const { path = "/usr/local/bin/etcd", sha256 } = binary;
   return {
     members: hosts.map(hostSpec),
-    // The digest is in the name, so that a new binary changes the service file and restarts the members.
+    // The digest is in the name, so that a new binary changes the unit file and restarts the members.
     binary: sha256 === undefined ? path : `/usr/local/lib/pulumi-etcd/etcd-${sha256.slice(0, 12)}`,
     dataDir,
     configDir,
@@ -135,7 +135,7 @@ function hostSpec({ name, address, listenAddress = "" }: HostsConfig["hosts"][nu
 }
 
 /**
- * Members on hosts read certificates from folders, whatever their source. `secretName` is the name of the folder. The
+ * Members on hosts read certificates from directories, whatever their source. `secretName` is the directory name. The
  * engine gets the trusted CAs with the certificates.
  */
 function tlsOnHosts(tls: NonNullable<HostsConfig["tls"]>, hosts: HostsSpec, separate: readonly Alias[]): TlsSpec {

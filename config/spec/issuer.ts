@@ -27,7 +27,7 @@ export function parseIssuer(component: string, raw: Record<string, unknown>): Pa
   const { namespace = kind === "ClusterIssuer" ? CLUSTER_RESOURCE_NAMESPACE : undefined, ...input } = config;
   const problems = [...issuerSettingsProblems(input, "")];
   if (!isDnsLabel(name)) {
-    const rule = `is required, because the component's name ${JSON.stringify(component)} is no DNS label`;
+    const rule = `is required, because the component's name ${JSON.stringify(component)} is not a DNS label`;
     problems.push(problem("name", undefined, rule, "Write lower-case letters, digits and `-`, such as `orders`"));
   }
   if (namespace === undefined)

@@ -9,15 +9,15 @@ type Raw = Record<string, unknown>;
 
 export interface PreviousSpec {
   spec: EtcdSpec;
-  /** The keys whose former values this release cannot read. */
+  /** The keys whose previous values this release cannot read. */
   unreadable: string[];
 }
 
 /**
- * The spec of a config that is being left. It may break rules, or it could not be corrected. A value that cannot be read at
- * all gives way to that of the `next` config, and the members then restart, because nobody knows what they run.
+ * The spec of the previous config. It may break rules, because otherwise it could never be corrected. An unreadable
+ * value is replaced by the one in `next`, and the members then restart, because what they run is unknown.
  *
- * @throws ConfigError if it has unknown keys, or values of another type
+ * @throws ConfigError if it has unknown keys, or values of the wrong type
  */
 export function parsePreviousSpec(raw: Raw, next: Raw): PreviousSpec {
   const { clusterConfig, readConfig } = schemas();
@@ -32,12 +32,12 @@ export function parsePreviousSpec(raw: Raw, next: Raw): PreviousSpec {
   if (config.tls) refuse(sourceProblems(config.tls));
   const spec = clusterSpec(withClusterDefaults(config));
   const unreadable = [...new Set(paths.map((path) => keyPath(path)))];
-  // With this mark, the pod template differs from that of every config.
+  // This marker makes the pod template differ from that of any real config.
   const extraEnv = [...spec.extraEnv, { name: "FORMER_CONFIG", value: "unreadable" }];
   return { spec: paths.length > 0 ? { ...spec, extraEnv } : spec, unreadable };
 }
 
-/** A list gives way as a whole: its entries may have moved. */
+/** A list is replaced as a whole, because its entries may have moved. */
 function withValueOf(previous: unknown, next: unknown, [key, ...rest]: PropertyKey[]): unknown {
   if (typeof key !== "string" || typeof previous !== "object" || previous === null) return next;
   return { ...previous, [key]: withValueOf((previous as Raw)[key], (next as Raw | undefined)?.[key], rest) };

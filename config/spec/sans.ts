@@ -27,8 +27,8 @@ export function kubernetesSans(alias: Alias, spec: Identity, replicas: number, s
 }
 
 /**
- * The same with `tls.qualifiedNamesOnly`. Every possible member stands in for the wildcard: certificates are reissued before
- * a cluster shrinks, and members need their names until they have left.
+ * `kubernetesSans` for `tls.qualifiedNamesOnly`. Lists every possible member instead of the wildcard: certificates are
+ * reissued before a cluster shrinks, and members need their names until they have left.
  */
 export function qualifiedSans(alias: Alias, spec: Identity, stablePeers = false): RequiredSans {
   const { dnsNames } = kubernetesSans(alias, spec, MAX_REPLICAS, stablePeers);

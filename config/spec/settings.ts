@@ -2,7 +2,7 @@ import type { ClusterConfig } from "../input";
 import type { SettingsSpec } from "../types";
 import { plainJson } from "./finish";
 
-/** Without empty sections, and without a default that is written out: they change no flag. */
+/** Drops empty sections and explicitly set defaults, because they change no flag. */
 export function settingsSpec(settings: ClusterConfig["settings"]): SettingsSpec | undefined {
   const { autoCompaction, corruptionCheck, ...values } = settings ?? {};
   const { mode = "periodic", retention } = autoCompaction ?? {};

@@ -1,7 +1,7 @@
 /**
- * The etcd of YAML whose config has neither `version` nor `image`. It is frozen: without a state, nothing tells a new cluster
- * from one that runs, whose pod template must stay the same. `--new` does not either, because the same cluster is rendered
- * without it next.
+ * The etcd version for rendered YAML when the config sets neither `version` nor `image`. It is frozen: without state, a
+ * new cluster looks the same as a running one, whose pod template must not change. `--new` does not help, because the
+ * next render of the same cluster omits it.
  */
 export const STATELESS_VERSION = "3.7.3";
 

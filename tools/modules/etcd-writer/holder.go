@@ -16,6 +16,8 @@ const (
 	// The library renews after a third of the lease's time, and looks twice a second whether that is due.
 	overdueAfter  = leaseSeconds * time.Second / 2
 	requestWithin = 2 * time.Second
+	// Successive requests go to different endpoints, of which one may be dead.
+	finalAttempts = 3
 )
 
 // holder has a session and a watch. The library renews, fails over and resumes by itself. The holder only gives them a
@@ -50,7 +52,7 @@ func (h *holder) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		h.step()
 	}
-	for end := time.Now().Add(settleWithin); !h.settle() && time.Now().Before(end); {
+	for end := time.Now().Add(settleWithin); !h.settle(end) && time.Now().Before(end); {
 		h.step()
 	}
 	if client := h.client.Load(); client != nil {
@@ -202,14 +204,14 @@ func (h *holder) acquire(ctx context.Context, session *concurrency.Session) (err
 
 // settle reports whether the outcome is known: no renewal is overdue, etcd has the key, and the watch has caught up. It
 // then revokes the lease, whose expiry would change the data under a later test.
-func (h *holder) settle() bool {
+func (h *holder) settle(end time.Time) bool {
 	if h.session == nil || time.Since(h.renewedAt) > overdueAfter {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), requestWithin)
-	defer cancel()
 	client := h.client.Load()
-	held, err := client.Get(ctx, h.key)
+	held, err := retry(end, func(ctx context.Context) (*clientv3.GetResponse, error) {
+		return client.Get(ctx, h.key)
+	})
 	if err != nil {
 		return false
 	}
@@ -217,9 +219,27 @@ func (h *holder) settle() bool {
 		h.lose("etcd no longer has its key")
 		return false
 	}
-	if !h.watch.hasCaughtUp(ctx, client) {
+	hasCaughtUp, err := retry(end, func(ctx context.Context) (bool, error) {
+		return h.watch.hasCaughtUp(ctx, client)
+	})
+	if err != nil || !hasCaughtUp {
 		return false
 	}
-	_, _ = client.Revoke(ctx, h.session.Lease())
+	_, _ = retry(end, func(ctx context.Context) (*clientv3.LeaseRevokeResponse, error) {
+		return client.Revoke(ctx, h.session.Lease())
+	})
 	return true
+}
+
+// retry repeats one request, with a time limit for each attempt, and begins no further attempt after end. If a sequence
+// of requests were repeated as a whole, the same one could reach the dead endpoint every time.
+func retry[T any](end time.Time, request func(context.Context) (T, error)) (T, error) {
+	for attempt := 1; ; attempt++ {
+		ctx, cancel := context.WithTimeout(context.Background(), requestWithin)
+		result, err := request(ctx)
+		cancel()
+		if err == nil || attempt == finalAttempts || time.Now().After(end) {
+			return result, err
+		}
+	}
 }

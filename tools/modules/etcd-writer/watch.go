@@ -60,9 +60,12 @@ func (w *watch) receive(ctx context.Context, response clientv3.WatchResponse) {
 	}
 }
 
-func (w *watch) hasCaughtUp(ctx context.Context, client *clientv3.Client) bool {
+func (w *watch) hasCaughtUp(ctx context.Context, client *clientv3.Client) (bool, error) {
 	found, err := w.read(ctx, client, "last version")
-	return err == nil && (found.Count == 0 || found.Kvs[0].ModRevision <= w.revision.Load())
+	if err != nil {
+		return false, err
+	}
+	return found.Count == 0 || found.Kvs[0].ModRevision <= w.revision.Load(), nil
 }
 
 func (w *watch) read(ctx context.Context, client *clientv3.Client, what string) (*clientv3.GetResponse, error) {

@@ -20,7 +20,6 @@ const etcd = new EtcdCluster("shop", {
   ...(config.get("stepTimeout") && { rollout: { stepTimeout: config.get("stepTimeout") } }),
   tls: {
     issuer: { generation: config.getNumber("generation") ?? 1 },
-    rotate: config.get("rotate"),
     clients: [{ name: "orders", restart: ${JSON.stringify(RESTART)} }],
   },
   auth: { enabled: true, secretName: "root", users: [{ name: "orders", permissions: [{ prefix: "orders/" }] }] },

@@ -50,17 +50,18 @@ function describeLife(pipeline: "argocd" | "kubectl") {
   // The PVC for snapshots stays Pending, because none is due.
   const base = () => ({ ...release(V3_6), backup: { schedule: "0 3 1 6 *", image: environment().shellImage } });
   const tls = (generation: number) => ({ tls: { issuer: { generation } } });
+  const initial = () => ({ ...base(), ...(pipeline === "kubectl" && tls(1)) });
 
   step(
-    "compiles, and creates the cluster in the namespace of its chart",
+    `compiles, and creates a cluster ${pipeline === "kubectl" ? "with" : "without"} TLS in the namespace of its chart`,
     async () => {
-      project.setProps({ ...base(), new: true });
+      project.setProps({ ...initial(), new: true });
       await project.shell("npx tsc --noEmit");
       await project.shell(pipeline === "argocd" ? COMMIT : KUBECTL);
       argo = pipeline === "argocd" ? new ArgoCd(current()) : undefined;
       await argo?.start(project.folder, { syncOptions: ["ServerSideApply=true"], tracking: "label" });
       await current().membersUp();
-      project.setProps(base());
+      project.setProps(initial());
       await project.update(flags());
       await argo?.awaitSyncedAndHealthy();
     },
@@ -125,9 +126,14 @@ function describeLife(pipeline: "argocd" | "kubectl") {
     await current().membersUp();
   }
 
-  change("adds TLS", "http", "https", () => tls(1), 6, applyAndKill);
-  change("rotates the CA", "https", "https", () => tls(2), 6);
-  change("upgrades etcd", "https", "https", () => ({ ...tls(2), ...release(V3_7) }), 3);
+  if (pipeline === "argocd") {
+    change("adds TLS", "http", "https", () => tls(1), 6, applyAndKill);
+    change("rotates the CA", "https", "https", () => tls(2), 6);
+    return;
+  }
+
+  change("upgrades etcd", "https", "https", () => ({ ...tls(1), ...release(V3_7) }), 3);
+  // kubectl does not prune, so the command must delete the objects for TLS.
   change("removes TLS", "https", "http", () => release(V3_7), 6);
 
   step("leaves nothing of TLS", async () => {

@@ -30,6 +30,9 @@ describeOnCluster("4 GB of data, and the default timeouts", () => {
   });
   const rows: Row[] = [];
   let size = "";
+  afterAll(() => {
+    process.stderr.write(`${JSON.stringify({ size, rows }, undefined, 1)}\n`);
+  });
 
   async function timed(operation: string, run: () => Promise<string>) {
     const start = Date.now();
@@ -90,9 +93,26 @@ describeOnCluster("4 GB of data, and the default timeouts", () => {
     LONG_MS,
   );
 
+  // A restore into three members would add the other two as the next step does.
+  step(
+    "a snapshot is taken, and restored",
+    async () => {
+      const scenario = current();
+      await timed("take a snapshot", async () => {
+        await takeSnapshot(scenario, "first", LONG_MS);
+        return "";
+      });
+      const [snapshot = ""] = await snapshotsOf(scenario);
+      await etcdctl(scenario, "https", "del", "large/1");
+      await update("restore it into one member", { "etcd:backup.restore.snapshot": snapshot });
+    },
+    LONG_MS,
+  );
+
   step(
     "two members join",
     async () => {
+      await current().stack.unset("etcd:backup.restore");
       current().resize(3);
       await update("from one member to three", { "etcd:replicas": "3" });
     },
@@ -100,9 +120,9 @@ describeOnCluster("4 GB of data, and the default timeouts", () => {
   );
 
   step(
-    "the CA changes",
+    "the CA is rotated",
     async () => {
-      await update("change the CA", { "etcd:tls.issuerRef.name": "other-ca" });
+      await update("rotate the CA", { "etcd:tls.issuerRef.name": "other-ca" });
     },
     LONG_MS,
   );
@@ -115,22 +135,6 @@ describeOnCluster("4 GB of data, and the default timeouts", () => {
       const { seconds, log } = await update(operation, { "etcd:maintenance.defragment": "1" }).finally(speedUp);
       expect(seconds).toBeGreaterThan(300);
       expect(log).toMatch(/etcd-1 defragments its database \(\d+ s\)/);
-    },
-    LONG_MS,
-  );
-
-  step(
-    "a snapshot is taken, and restored",
-    async () => {
-      const scenario = current();
-      await timed("take a snapshot", async () => {
-        await takeSnapshot(scenario, "first", LONG_MS);
-        return "";
-      });
-      const [snapshot = ""] = await snapshotsOf(scenario);
-      await etcdctl(scenario, "https", "del", "large/1");
-      await update("restore it into three members", { "etcd:backup.restore.snapshot": snapshot });
-      process.stderr.write(`${JSON.stringify({ size, rows }, undefined, 1)}\n`);
     },
     LONG_MS,
   );

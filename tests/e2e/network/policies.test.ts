@@ -1,15 +1,19 @@
 import {
   CLUSTER,
   describeChange,
-  describeCreation,
   describeOnCluster,
   eventually,
   OVER_TLS,
   onScenario,
   type Scenario,
 } from "../harness";
+import { expectNoFailures } from "../harness/cases/clients";
 import { runPod, withoutShell } from "../harness/cluster/run-pod";
+import { kubectl } from "../harness/faults/nodes";
+import { underLoad } from "../harness/operations/under-load";
+import { whileMasqueraded, withoutMasquerading } from "./masquerade";
 
+const STABLE_PEERS = "etcd:service.stablePeers";
 const UPDATE_MS = 5 * 60_000;
 const PORTS = { client: "2379", peer: "2380", metrics: "2381", metricsOverTls: "2382" };
 
@@ -20,7 +24,9 @@ function describeNetwork() {
     scenario.addTls(),
   );
 
-  describeCreation("created with TLS", step, current, "https");
+  step("is created with TLS", async () => {
+    await current().stack.up({ skipPreview: true });
+  });
 
   step(
     "without a NetworkPolicy, every pod can connect to every port",
@@ -45,13 +51,27 @@ function describeNetwork() {
       await eventually("the NetworkPolicy to be enforced", UPDATE_MS, async () => {
         return (await portsFor(current(), "stranger")).length === 0;
       });
-      expect(await portsFor(current(), "orders")).toEqual([PORTS.client]);
-      expect(await portsFor(current(), "prometheus")).toEqual([PORTS.metrics]);
+      const ports = await Promise.all(["orders", "prometheus"].map((app) => portsFor(current(), app)));
+      expect(ports).toEqual([[PORTS.client], [PORTS.metrics]]);
     },
     UPDATE_MS,
   );
 
-  describeChange("metrics over TLS", step, current, {
+  describeOnCluster(
+    "turning stable peer addresses on in a network that masquerades",
+    () => step("fails and is rolled back, and no client notices", () => expectRollback(current()), 2 * UPDATE_MS),
+    withoutMasquerading,
+  );
+
+  describeChange("turning them on once the network allows it", step, current, {
+    ...OVER_TLS,
+    name: "turn stable peers on",
+    edit: ({ stack }) => stack.set({ [STABLE_PEERS]: "true" }),
+    passes: 0,
+    plans: [{ kind: "add-peer-services" }],
+  });
+
+  describeChange("metrics over TLS, with a rolling restart through the stable addresses", step, current, {
     ...OVER_TLS,
     name: "monitoring.tls behind a NetworkPolicy",
     edit: ({ stack }) => stack.set({ "etcd:monitoring.tls": "true" }),
@@ -69,6 +89,28 @@ function describeNetwork() {
     },
     UPDATE_MS,
   );
+
+  describeChange("turning stable peer addresses off", step, current, {
+    ...OVER_TLS,
+    name: "turn stable peers off",
+    edit: ({ stack }) => stack.unset(STABLE_PEERS),
+    passes: 0,
+    renewed: ["peer"],
+    plans: [{ kind: "drop-peer-services" }],
+  });
+}
+
+async function expectRollback(scenario: Scenario): Promise<void> {
+  await scenario.stack.set({ [STABLE_PEERS]: "true" });
+  const seen = await underLoad(scenario, "masqueraded", OVER_TLS, async () => ({
+    printed: await whileMasqueraded(scenario, () => scenario.stack.upRefused()),
+  }));
+  expect(seen.printed).toMatch(/ETCD_PEER_SERVICE_UNREACHABLE.*masquerades/s);
+  const logs = ["logs", "--tail=-1", "-l", "app.kubernetes.io/component=member"];
+  expect(await kubectl(scenario, "-n", scenario.namespace, ...logs)).toContain("does not match any of DNSNames");
+  expect(seen.inspection.members).toHaveLength(3);
+  expect(JSON.stringify(seen.inspection.members)).not.toContain("-peer.");
+  expectNoFailures(seen);
 }
 
 /**

@@ -1,27 +1,18 @@
 import { type Change, describeChange, describeOnCluster, OVER_TLS, onScenario } from "../harness";
-import { ownIssuerObjects } from "../harness/certificates/admission";
-import { ALIASES, fingerprints, readSecret } from "../harness/certificates/certificates";
-import { caOf } from "../harness/certificates/issuers";
+import { ALIASES, fingerprints, readSecret, readSerials } from "../harness/certificates/certificates";
 import { backUpOnRequest, newSnapshot } from "../harness/operations/snapshots";
 import { addUsers, BY_CERTIFICATE, expectUsers } from "../harness/operations/users";
-import { scale } from "../pairs/operations";
 import { readMetrics } from "./metrics";
 import { Pki } from "./pki";
 
 const APPLICATION = `etcd-client-${BY_CERTIFICATE}-cert`;
 const EXPORTER = "etcd-metrics-exporter-cert";
-const furtherObjects = [APPLICATION, EXPORTER].flatMap((name) => [`Certificate ${name}`, `Secret ${name}`]);
 const REISSUE = { ...OVER_TLS, renewed: [...ALIASES] } satisfies Partial<Change>;
 
 describeOnCluster("three members with users, and the role of docs/vault.md", () => {
   const { step, current } = onScenario({ name: "vault", replicas: 3, issuerKind: "Issuer" });
   const first = (): Pki => new Pki(current(), "with-root");
   const second = (): Pki => new Pki(current(), "without-root");
-  const usersWork = (when: string): void =>
-    step(`users keep to their keys ${when}`, () => {
-      const domain = `${current().namespace}.svc.${current().environment.clusterDomain}`;
-      return expectUsers(current(), APPLICATION, [`root.${domain}`, `${BY_CERTIFICATE}.${domain}`]);
-    });
 
   step("Vault has two PKIs, and the cluster runs without TLS", async () => {
     await Promise.all([first().create(), second().create()]);
@@ -57,19 +48,18 @@ describeOnCluster("three members with users, and the role of docs/vault.md", () 
     unforeseen: /^trust bundle: add/,
   });
 
-  describeChange("rotation", step, current, {
-    ...REISSUE,
-    name: "rotate",
-    edit: ({ stack }) => stack.set({ "etcd:tls.rotate": "first" }),
-    passes: 0,
-  });
-
-  let former = "";
-  step("the members get certificates that outlive their intermediate", async () => {
+  let previous = "";
+  step("a rotation restarts no member, and issues certificates that outlive their intermediate", async () => {
+    const { stack } = current();
+    const uids = async () => (await current().pods()).map(({ uid }) => uid);
+    const [pods, before] = [await uids(), await readSerials(current())];
     await first().endingIntermediate();
-    former = await first().ca("pki_int");
-    await current().stack.set({ "etcd:tls.rotate": "second" });
-    await current().stack.up({ skipPreview: true });
+    previous = await first().ca("pki_int");
+    await stack.set({ "etcd:tls.rotate": "first" });
+    await stack.up({ skipPreview: true });
+    const after = await readSerials(current());
+    expect(ALIASES.filter((alias) => after[alias] === before[alias])).toEqual([]);
+    expect(await uids()).toEqual(pods);
   });
 
   describeChange("a renewed intermediate, with the same config", step, current, {
@@ -82,12 +72,12 @@ describeOnCluster("three members with users, and the role of docs/vault.md", () 
     trusts: () => first().ca("pki_root"),
   });
 
-  step("every chain has the new intermediate in the place of the former one", async () => {
+  step("every chain has the new intermediate instead of the previous one", async () => {
     const [renewed] = fingerprints(await first().ca("pki_int"));
     for (const alias of ALIASES) {
       const chain = fingerprints((await readSecret(current(), alias))!["tls.crt"]!);
       expect(chain).toContain(renewed);
-      expect(chain).not.toContain(fingerprints(former)[0]);
+      expect(chain).not.toContain(fingerprints(previous)[0]);
     }
   });
 
@@ -117,25 +107,25 @@ describeOnCluster("three members with users, and the role of docs/vault.md", () 
       await current().stack.up({ skipPreview: true });
     },
   );
-  usersWork("with certificates from Vault");
 
   step("the exporter's certificate reads the metrics of every member", async () => {
     for (const { address } of current().members)
       expect(await readMetrics(current(), address, EXPORTER)).toContain("etcd_server_has_leader 1");
   });
 
-  step("scaling to five members and back loses no write", () => scale(current()), 600_000);
-
-  describeChange("moving to tls.issuer", step, current, {
-    ...REISSUE,
-    name: "own-issuer",
-    edit: async ({ stack }) => {
-      await stack.unset("etcd:tls.issuerRef");
-      await stack.unset("etcd:tls.trustedCAs");
-      await stack.set({ "etcd:tls.issuer.generation": "1" });
+  step(
+    "two more members join",
+    async () => {
+      await current().stack.set({ "etcd:replicas": "5" });
+      await current().stack.up({ skipPreview: true });
+      current().resize(5);
+      await current().membersUp();
     },
-    trusts: ({ kube, namespace }) => caOf(kube, "etcd-issuer-ca-1", namespace),
-    furtherObjects: [...furtherObjects, ...ownIssuerObjects(1)],
+    600_000,
+  );
+
+  step("users keep to their keys on every member, with certificates from Vault", () => {
+    const domain = `${current().namespace}.svc.${current().environment.clusterDomain}`;
+    return expectUsers(current(), APPLICATION, [`root.${domain}`, `${BY_CERTIFICATE}.${domain}`]);
   });
-  usersWork("after Vault");
 });

@@ -1,13 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import {
-  describeCreation,
-  describeFault,
-  describeOnCluster,
-  eventually,
-  OVER_TLS,
-  onScenario,
-  type Scenario,
-} from "../harness";
+import { describeFault, describeOnCluster, eventually, OVER_TLS, onScenario, type Scenario } from "../harness";
 import { makeIssuer } from "../harness/certificates/issuers";
 import { isUp } from "../harness/evidence/timeline";
 import { cutOff, kubectl, loseNode, memberOn, placesOf, withoutZones } from "../harness/faults/nodes";
@@ -21,42 +13,11 @@ import { atStep, inRollingRestart, whileRestarting } from "../harness/program/mo
 const GROUP = "Three nodes in three zones";
 const NODES = ["node-1", "node-2", "node-3"];
 
-describeOnCluster("a cordoned node", describeCordon, withoutZones);
-
-// Last, because it deletes a node.
 describeOnCluster("faults: three nodes in three zones", describeZones, withoutZones);
-
-function describeCordon() {
-  const { step, current } = onScenario({ name: "cordon", replicas: 3, issuerKind: "Issuer" });
-  afterAll(() => kubectl(current(), "uncordon", ...NODES));
-
-  step(
-    "keeps TLS from being added, and stops no member; after the uncordon one update finishes",
-    async () => {
-      const scenario = current();
-      const { stack, kube, namespace } = scenario;
-      await stack.up({ skipPreview: true });
-      const before = await kube.identities(namespace);
-      const node = (await placesOf(scenario))["etcd-1"];
-      await kubectl(scenario, "cordon", node);
-      await scenario.addTls();
-      const refusal = new RegExp(`ETCD_POD_UNSCHEDULABLE.*etcd-1 would stay Pending.*kubectl uncordon ${node}`);
-      expect(await stack.previewRefused()).toMatch(refusal);
-      expect(await stack.upRefused()).toMatch(refusal);
-      expect(await kube.identities(namespace)).toEqual(before);
-      await kubectl(scenario, "uncordon", node);
-      await stack.up({ skipPreview: true });
-      await stack.preview({ expectNoChanges: true });
-      expect(await etcdctl(scenario, "https", "put", "order", "paid")).toBe("OK\n");
-    },
-    600_000,
-  );
-}
 
 function describeZones() {
   const { step, current } = onScenario({ name: "zones", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
     await makeIssuer(scenario.kube, scenario.namespace, "other-ca");
-    await scenario.addTls();
     await backUpOnRequest(scenario);
     // As in the production stack.
     const spread = {
@@ -76,8 +37,34 @@ function describeZones() {
       expect(Object.values(await placesOf(current())).sort()).toEqual(NODES);
     });
 
-  describeCreation("created with TLS", step, current, "https");
+  step("is created without TLS", async () => {
+    await current().stack.up({ skipPreview: true });
+  });
   expectSpread("at first");
+
+  step(
+    "a cordoned node keeps TLS from being added, and no member stops; after the uncordon one update finishes",
+    async () => {
+      const scenario = current();
+      const { stack, kube, namespace } = scenario;
+      const before = await kube.identities(namespace);
+      const node = (await placesOf(scenario))["etcd-1"];
+      await kubectl(scenario, "cordon", node);
+      try {
+        await scenario.addTls();
+        const refusal = new RegExp(`ETCD_POD_UNSCHEDULABLE.*etcd-1 would stay Pending.*kubectl uncordon ${node}`);
+        expect(await stack.previewRefused()).toMatch(refusal);
+        expect(await stack.upRefused()).toMatch(refusal);
+        expect(await kube.identities(namespace)).toEqual(before);
+      } finally {
+        await kubectl(scenario, "uncordon", node);
+      }
+      await stack.up({ skipPreview: true });
+      await stack.preview({ expectNoChanges: true });
+      expect(await etcdctl(scenario, "https", "put", "order", "paid")).toBe("OK\n");
+    },
+    600_000,
+  );
 
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
@@ -200,6 +187,7 @@ function describeZones() {
   });
   expectSpread("after the recovery");
 
+  // Last, because it deletes a node.
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
     during: "the replacement of a member",

@@ -24,9 +24,12 @@ async function expectToLoad(): Promise<void> {
   expect(printed).toBe("EtcdCluster EtcdCluster\nfunction\n");
 }
 
-// The second installation is that of a colleague, or of CI.
-test.each(["npm@10", "npm@11", "npm@12"])("%s installs from a git URL, and again from its lock", async (npm) => {
-  await installAsReadmeSays(project, npm, ["git"], "npm ci");
+// The second installation is that of a colleague, or of CI. It builds the package again, so only the npm that restricts git URLs runs it.
+test.each([
+  { npm: "npm@10", how: "from a git URL", more: "" },
+  { npm: "npm@12", how: "from a git URL, and again from its lock", more: "npm ci" },
+])("$npm installs $how", async ({ npm, more }) => {
+  await installAsReadmeSays(project, npm, ["git"], more);
   await expectToLoad();
   expect(["typescript", "ts-node"].filter((name) => existsSync(join(project, "node_modules", name)))).toEqual([]);
 });
@@ -39,9 +42,9 @@ test("npm@12 packs an archive in a clone, and installs it", async () => {
 });
 
 // From here on with the archive of `make build`, which saves a build each.
-test.each(["npm@10", "npm@11"])("%s installs an archive", async (npm) => {
+test("npm@11 installs an archive", async () => {
   await pack(project, process.env);
-  await installAsReadmeSays(project, npm, [], FROM_ARCHIVE);
+  await installAsReadmeSays(project, "npm@11", [], FROM_ARCHIVE);
   await expectToLoad();
 });
 

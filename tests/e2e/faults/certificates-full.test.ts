@@ -1,22 +1,28 @@
-import { describeCreation, describeFault, describeOnCluster, OVER_TLS, onScenario } from "../harness";
+import { describeFault, describeOnCluster, OVER_TLS, onScenario } from "../harness";
+import { describeRepair } from "../harness/cases/repair";
 import { ageLeaves } from "../harness/certificates/aged-leaf";
 import { pauseProcess, withoutControlPlane } from "../harness/cluster/control-plane";
+import { create } from "./create";
 
 const GROUP = "Expired or not yet valid certificates";
 
-describeOnCluster("faults: expired or not yet valid certificates", describeCertificates, withoutControlPlane);
+describeOnCluster(
+  "faults: expired, not yet valid or untrusted certificates",
+  describeCertificates,
+  withoutControlPlane,
+);
 
 function describeCertificates(): void {
   const { step, current } = onScenario({ name: "validity", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
     await scenario.addTls();
   });
 
-  describeCreation("created with TLS", step, current, "https");
+  step("is created with TLS", () => create(current()));
 
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
     during: "an update without changes",
-    fault: "every leaf has expired while cert-manager was paused; it resumes after the update has failed",
+    fault: "every certificate has expired while cert-manager was paused; it resumes after the update has failed",
     edit: ({ stack }) => stack.set({ "etcd:rollout.issueTimeout": "20s" }),
     happens: async (run) => {
       const resume = pauseProcess(run.scenario.environment, "cert-manager-controller");
@@ -38,7 +44,7 @@ function describeCertificates(): void {
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
     during: "an update without changes",
-    fault: "no leaf is valid yet, which cert-manager does not fix",
+    fault: "no certificate is valid yet, which cert-manager does not fix",
     happens: async (run) => {
       await ageLeaves(run.scenario, "etcd-ca", { fromDays: 1, toDays: 91 });
       const update = run.start();
@@ -50,4 +56,6 @@ function describeCertificates(): void {
     restarts: 0,
     stopsWrites: "members refuse certificates that are not valid yet",
   });
+
+  describeRepair(step, current, "then all pods were deleted", ["etcd-0", "etcd-1", "etcd-2"]);
 }

@@ -1,6 +1,7 @@
 import { describeCreation, describeFault, describeOnCluster, OVER_TLS, onScenario } from "../harness";
 import { readLeaf } from "../harness/certificates/certificates";
 import { ExternalIssuer } from "../harness/certificates/external-issuer";
+import type { Update } from "../harness/program/update";
 
 const GROUP = "Issuers whose CA is not visible";
 const DAY_MS = 86_400_000;
@@ -15,15 +16,11 @@ describeOnCluster("faults: an issuer whose CA is not visible", () => {
 
   describeCreation("created with an issuer that signs for one day, whatever the request says", step, current, "https");
 
-  step(
-    "the shorter validity is no drift: three previews are empty",
-    async () => {
-      const leaf = await readLeaf(current(), "server");
-      expect(Date.parse(leaf?.validTo ?? "") - Date.parse(leaf?.validFrom ?? "")).toBe(DAY_MS);
-      for (let i = 0; i < 3; i++) await current().stack.preview({ expectNoChanges: true });
-    },
-    300_000,
-  );
+  // The empty preview and the idle update above show that this is not drift.
+  step("the certificate is valid for one day", async () => {
+    const leaf = await readLeaf(current(), "server");
+    expect(Date.parse(leaf?.validTo ?? "") - Date.parse(leaf?.validFrom ?? "")).toBe(DAY_MS);
+  });
 
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
@@ -45,9 +42,24 @@ describeOnCluster("faults: an issuer whose CA is not visible", () => {
       const { stdout } = await stack.preview();
       expect(stdout).toContain("ask StrictIssuer strict");
       expect(stdout).toContain("the update may need restarts that the preview cannot foresee");
-      stack.changedSincePreview("only the update learns of the new CA, as the preview has said");
-      await run.start().succeed();
+      // The preview assumes the same CA, so it cannot list the pod template, which has the trust bundle's revision.
+      expect(await differencesFromPreview(run.start())).toEqual([
+        expect.stringMatching(/:StatefulSet etcd: the preview listed .*, but the update made "update" \(.*\bspec\b/),
+      ]);
     },
     restarts: 6,
   });
 });
+
+/** Waits until the update has succeeded, and returns the differences that the harness would fail it for. */
+async function differencesFromPreview(update: Update): Promise<string[]> {
+  const differences = await update.end().then(
+    () => [],
+    (error: Error) => {
+      if (!error.message.startsWith("the update differs from its preview:")) throw error;
+      return error.message.match(/(?<=^ {2}).+$/gm) ?? [error.message];
+    },
+  );
+  await update.succeed();
+  return differences;
+}

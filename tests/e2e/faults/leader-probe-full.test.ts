@@ -1,10 +1,11 @@
-import { describeCreation, describeOnCluster, eventually, onScenario, type Scenario } from "../harness";
+import { describeOnCluster, eventually, onScenario, type Scenario } from "../harness";
 import { withoutShell } from "../harness/cluster/run-pod";
 import { endedWithoutData, loseVolume } from "../harness/faults/replace-member";
 import { etcdctl, leaderOf } from "../harness/load/etcdctl";
 import { overwrite } from "../harness/load/overwrite";
 import { backUpOnRequest, newSnapshot, restore } from "../harness/operations/snapshots";
 import { underLoad } from "../harness/operations/under-load";
+import { create } from "./create";
 
 const STEP_MS = 10 * 60_000;
 
@@ -21,7 +22,7 @@ function describeOperations(): void {
   );
   let snapshot = "";
 
-  describeCreation("created with TLS", step, current, "https");
+  step("is created with TLS", () => create(current()));
 
   step(
     "a defragmentation under writes restarts nobody",

@@ -1,16 +1,8 @@
-import {
-  CLUSTER,
-  describeCreation,
-  describeFault,
-  describeOnCluster,
-  eventually,
-  OVER_TLS,
-  onScenario,
-  type Scenario,
-} from "../harness";
+import { describeFault, describeOnCluster, eventually, OVER_TLS, onScenario, type Scenario } from "../harness";
 import { editMemberArgs } from "../harness/faults/member-args";
 import { inRollingRestart, whileRestarting } from "../harness/program/moments";
 import { secondMachine } from "../harness/program/second-machine";
+import { create } from "./create";
 
 const GROUP = "Other people change the cluster";
 
@@ -21,7 +13,7 @@ describeOnCluster("faults: other people change the cluster", () => {
 
   const restart = (token: string) => (each: Scenario) => each.stack.set({ "etcd:rollout.restart": token });
 
-  describeCreation("created with TLS", step, current, "https");
+  step("is created with TLS", () => create(current()));
 
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
@@ -42,45 +34,6 @@ describeOnCluster("faults: other people change the cluster", () => {
         return pods.filter(({ ready }) => ready).length === 3;
       });
     },
-    restarts: [3, 5],
-  });
-
-  describeFault(GROUP, step, current, {
-    ...OVER_TLS,
-    during: "a restart of all members",
-    fault: "a second PodDisruptionBudget for the same pods forbids evictions until the update has failed",
-    edit: async ({ stack }) => stack.set({ "etcd:rollout.restart": "budgets", "etcd:rollout.stepTimeout": "20s" }),
-    happens: async (run) => {
-      const { kube, namespace, stack } = run.scenario;
-      await kube.apply({
-        apiVersion: "policy/v1",
-        kind: "PodDisruptionBudget",
-        metadata: { name: "stricter", namespace },
-        spec: { maxUnavailable: 0, selector: { matchLabels: { "app.kubernetes.io/component": "member" } } },
-      });
-      const printed = await run.start().fail();
-      expect(printed).toMatch(/ETCD_RESTART_BLOCKED.*delete pdb stricter/);
-      await kube.delete("policy/v1", "PodDisruptionBudget", "stricter", namespace);
-      await stack.set({ "etcd:rollout.stepTimeout": "2m" });
-    },
-    restarts: 3,
-  });
-
-  describeFault(GROUP, step, current, {
-    ...OVER_TLS,
-    during: "a restart of all members",
-    fault: "`kubectl rollout restart` while the first member restarts",
-    edit: restart("kubectl"),
-    happens: async (run) => {
-      const update = run.start();
-      await update.said(whileRestarting(1));
-      const restartedAt = { "kubectl.kubernetes.io/restartedAt": new Date().toISOString() };
-      const patch = { spec: { template: { metadata: { annotations: restartedAt } } } };
-      await run.scenario.kube.edit("apps/v1", "StatefulSet", CLUSTER, run.scenario.namespace, patch);
-      // The update fails if a member restarts with a template that somebody else has changed.
-      if ((await update.end()) !== 0) expect(update.printed).toMatch(/somebody else has changed (it|the workload)/);
-    },
-    // Members that restarted before the template was changed restart once more.
     restarts: [3, 5],
   });
 

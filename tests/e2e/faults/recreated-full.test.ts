@@ -1,14 +1,6 @@
-import {
-  CLUSTER,
-  describeCreation,
-  describeFault,
-  describeOnCluster,
-  eventually,
-  OVER_TLS,
-  onScenario,
-  type Scenario,
-} from "../harness";
+import { CLUSTER, describeFault, describeOnCluster, eventually, OVER_TLS, onScenario, type Scenario } from "../harness";
 import type { ObjectSpec } from "../harness/cluster/kube";
+import { create } from "./create";
 
 const GROUP = "A workload that is deleted or recreated";
 const APPS = "apps/v1";
@@ -18,30 +10,17 @@ describeOnCluster("faults: a workload that is deleted or recreated", () => {
     scenario.addTls(),
   );
 
-  describeCreation("created with TLS", step, current, "https");
+  step("is created with TLS", () => create(current()));
 
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
     during: "an update without changes",
-    fault: "the StatefulSet is deleted, but not its pods",
-    happens: async (run) => {
-      await orphan(run.scenario);
-      const { stdout } = await run.scenario.stack.preview();
-      expect(stdout).toContain("was deleted by somebody, but its volumes are there");
-      await run.scenario.stack.refresh();
-      await run.start().succeed();
-    },
-    restarts: 0,
-  });
-
-  describeFault(GROUP, step, current, {
-    ...OVER_TLS,
-    during: "an update without changes",
-    fault: "somebody recreates the StatefulSet from its manifest, without the stack's annotations",
+    fault: "somebody deletes the StatefulSet but not its pods, and then recreates it without the stack's annotations",
     happens: async (run) => {
       const { kube, namespace, stack } = run.scenario;
       const live = await kube.get(APPS, "StatefulSet", CLUSTER, namespace);
       await orphan(run.scenario);
+      expect((await stack.preview()).stdout).toContain("was deleted by somebody, but its volumes are there");
       const metadata = { name: CLUSTER, namespace };
       await kube.apply({ apiVersion: APPS, kind: "StatefulSet", metadata, spec: live?.spec } as ObjectSpec);
       expect(await stack.previewRefused()).toContain("--cascade=orphan");

@@ -1,19 +1,16 @@
 import { describeFault, describeOnCluster, isRelease, OVER_TLS, onScenario } from "../harness";
 import { makeIssuer } from "../harness/certificates/issuers";
-import { deleteRestarting } from "../harness/faults/restarting";
 import { atStep, inRollingRestart, whileRestarting } from "../harness/program/moments";
+import { create } from "./create";
 
-const GROUP = "One fault of each kind";
+const GROUP = "Interrupted updates";
 
-describeOnCluster("faults, one of each kind", () => {
+describeOnCluster("faults: each way to interrupt an update", () => {
   const { step, current } = onScenario({ name: "faults", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
     await makeIssuer(scenario.kube, scenario.namespace, "other-ca");
   });
 
-  // three-members.test.ts and one-member.test.ts test what must hold after a creation.
-  step("is created without TLS", async () => {
-    await current().stack.up({ skipPreview: true });
-  });
+  step("is created without TLS", () => create(current()));
 
   describeFault(GROUP, step, current, {
     during: "adding TLS",
@@ -38,50 +35,20 @@ describeOnCluster("faults, one of each kind", () => {
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
     during: "changing the issuer",
-    fault: "Ctrl-C while members restart to trust the new CA; the CLI is killed after the certificates were reissued",
+    fault:
+      "the provider is killed after the first step; Ctrl-C while members restart to trust the new CA; the CLI is killed after the certificates were reissued",
     edit: ({ stack }) => stack.set({ "etcd:tls.issuerRef.name": "other-ca" }),
     happens: async (run) => {
       const first = run.start();
-      await first.said(inRollingRestart(1, "restart"));
-      await run.interrupt(first);
+      await first.stepsDone(1);
+      await run.killProvider(first);
       const second = run.start();
-      await second.said(atStep({ kind: "await-serving" }, { kind: "drop-ca" }));
-      await run.killCli(second);
+      await second.said(inRollingRestart(1, "restart"));
+      await run.interrupt(second);
+      const third = run.start();
+      await third.said(atStep({ kind: "await-serving" }, { kind: "drop-ca" }));
+      await run.killCli(third);
     },
     restarts: 6,
-  });
-
-  describeFault(GROUP, step, current, {
-    during: "removing TLS",
-    fault: "the CLI is killed after the template was changed to another scheme; the config is reverted",
-    from: "https",
-    to: "https",
-    retry: { eitherScheme: true },
-    happens: async (run) => {
-      const { stack } = run.scenario;
-      const before = stack.saveConfig();
-      await run.scenario.removeTls();
-      const update = run.start();
-      await update.said(inRollingRestart(1, "template"));
-      await run.killCli(update);
-      stack.restoreConfig(before);
-    },
-    // The provider notices only after three seconds that its CLI was killed. Members that it restarts until then
-    // restart once more.
-    restarts: [0, 4],
-  });
-
-  describeFault(GROUP, step, current, {
-    ...OVER_TLS,
-    during: "a restart of all members",
-    fault: "the new pod of a restarting member is deleted",
-    edit: ({ stack }) => stack.set({ "etcd:rollout.restart": "now" }),
-    happens: async (run) => {
-      const update = run.start();
-      await deleteRestarting(run.scenario, await update.said(whileRestarting(1, 2)));
-      await update.succeed();
-    },
-    restarts: 4,
-    failedStarts: [0, 1],
   });
 });

@@ -1,75 +1,27 @@
-import { describeCreation, describeFault, describeOnCluster, onScenario } from "../harness";
-import { INTERRUPTIONS, OPERATIONS, type Operation, prepareFor } from "../harness/cases/interrupted";
-import type { Count } from "../harness/operations/fault";
-import { atStep, inRollingRestart, type Moment } from "../harness/program/moments";
+import { describeFault, describeOnCluster, killed, onScenario } from "../harness";
+import { inRollingRestart } from "../harness/program/moments";
+import { create } from "./create";
 
-/** When an update is interrupted and the config is reverted. */
-interface TurningPoint {
-  at: string;
-  moment: Moment;
-  how: keyof typeof INTERRUPTIONS;
-  /**
-   * Members that were restarted until then restart once more for each pass that is reverted. The provider notices after
-   * three seconds that its CLI was killed.
-   */
-  restarts: Count;
-}
+// tests/simulation/killed.test.ts reverts the other operations, at every step.
+describeOnCluster("faults: adding TLS is interrupted, and the config is reverted", () => {
+  const { step, current } = onScenario({ name: "revert-add", replicas: 3, issuerKind: "Issuer" });
 
-const POINTS: Record<Operation, TurningPoint[]> = {
-  add: [
-    {
-      at: "after the first member has TLS",
-      moment: inRollingRestart(2, "restart"),
-      how: "provider",
-      restarts: [8, 9],
+  step("is created without TLS", () => create(current()));
+
+  describeFault("Config reverted after an interruption", step, current, {
+    during: "adding TLS",
+    fault: "the provider is killed after the first member has TLS; the config is reverted",
+    from: "http",
+    to: "http",
+    retry: { eitherScheme: true },
+    happens: async (run) => {
+      const { stack } = run.scenario;
+      const before = stack.saveConfig();
+      await run.scenario.addTls();
+      await killed("provider", inRollingRestart(2, "restart"))(run);
+      stack.restoreConfig(before);
     },
-  ],
-  remove: [
-    {
-      at: "after the first member has no TLS",
-      moment: inRollingRestart(2, "restart"),
-      how: "cli",
-      restarts: [8, 10],
-    },
-  ],
-  issuer: [
-    {
-      at: "after every member serves the new certificates",
-      moment: atStep({ kind: "await-serving" }),
-      how: "cli",
-      restarts: [6, 9],
-    },
-  ],
-};
-
-for (const operation of Object.keys(POINTS) as Operation[]) {
-  const { during, from, edit } = OPERATIONS[operation];
-  describeOnCluster(`faults: ${during} is interrupted, and the config is reverted`, () => {
-    const { step, current } = onScenario(
-      { name: `revert-${operation}`, replicas: 3, issuerKind: "Issuer" },
-      (scenario) => prepareFor(operation, scenario),
-    );
-
-    describeCreation(`created over ${from}`, step, current, from);
-
-    for (const { at, moment, how, restarts } of POINTS[operation]) {
-      describeFault("Config reverted after an interruption", step, current, {
-        during,
-        fault: `${INTERRUPTIONS[how].words} ${at}; the config is reverted`,
-        from,
-        to: from,
-        retry: { eitherScheme: true },
-        happens: async (run) => {
-          const { stack } = run.scenario;
-          const before = stack.saveConfig();
-          await edit(run.scenario);
-          const update = run.start();
-          await update.said(moment);
-          await INTERRUPTIONS[how].interrupt(run, update);
-          stack.restoreConfig(before);
-        },
-        restarts,
-      });
-    }
+    // Members that have restarted until then restart once more for each rolling restart that is reverted.
+    restarts: [8, 9],
   });
-}
+});

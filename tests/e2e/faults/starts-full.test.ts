@@ -1,16 +1,9 @@
 import { DEFAULT_VERSION } from "../../../config/input";
-import {
-  CLUSTER,
-  describeCreation,
-  describeFault,
-  describeOnCluster,
-  eventually,
-  OVER_TLS,
-  onScenario,
-} from "../harness";
+import { CLUSTER, describeFault, describeOnCluster, eventually, type FaultRun, OVER_TLS, onScenario } from "../harness";
 import { disarm, raiseNoSpace } from "../harness/faults/alarm";
 import { cordon } from "../harness/faults/cordon";
 import { inRollingRestart } from "../harness/program/moments";
+import { create } from "./create";
 
 const GROUP = "Members that cannot start or serve";
 
@@ -19,12 +12,12 @@ describeOnCluster("faults: members that cannot start or serve", () => {
     await scenario.addTls();
   });
 
-  describeCreation("created with TLS", step, current, "https");
+  step("is created with TLS", () => create(current()));
 
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
     during: "changing the image",
-    fault: "the image does not exist, and the update takes it back; the config is reverted",
+    fault: "the image does not exist, and the update rolls it back; the config is reverted",
     edit: ({ stack }) => stack.set({ "etcd:rollout.stepTimeout": "20s" }),
     happens: async (run) => {
       const { stack } = run.scenario;
@@ -43,43 +36,14 @@ describeOnCluster("faults: members that cannot start or serve", () => {
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
     during: "a restart of all members",
-    fault: "all nodes are cordoned while the first member starts, until the update has failed",
-    edit: ({ stack }) => stack.set({ "etcd:rollout.restart": "no-node", "etcd:rollout.stepTimeout": "20s" }),
+    fault: "an edited nodeSelector, a second PodDisruptionBudget and cordoned nodes each block one update",
+    edit: ({ stack }) => stack.set({ "etcd:rollout.restart": "blocked", "etcd:rollout.stepTimeout": "2m" }),
     happens: async (run) => {
-      const update = run.start();
-      const { kube, namespace } = run.scenario;
-      const before = (await kube.list("v1", "Pod", namespace)).map(({ metadata }) => metadata.uid);
-      await eventually("the first new pod to have a node", 120_000, async () =>
-        (await kube.list("v1", "Pod", namespace)).some(
-          ({ metadata, spec }) => metadata.name.match(/^etcd-\d$/) && !before.includes(metadata.uid) && spec.nodeName,
-        ),
-      );
-      const uncordon = await cordon(run.scenario);
-      try {
-        expect(await update.fail()).toMatch(/ETCD_RESTART_BLOCKED.*is cordoned/);
-      } finally {
-        await uncordon();
-      }
-      await run.scenario.stack.set({ "etcd:rollout.stepTimeout": "2m" });
-    },
-    restarts: 3,
-  });
-
-  describeFault(GROUP, step, current, {
-    ...OVER_TLS,
-    during: "a restart of all members",
-    fault: "somebody edits the workload so that no pod can be scheduled",
-    edit: ({ stack }) => stack.set({ "etcd:rollout.restart": "nowhere" }),
-    happens: async (run) => {
-      const { kube, namespace, stack } = run.scenario;
-      const select = (value: string | null) =>
-        kube.edit("apps/v1", "StatefulSet", CLUSTER, namespace, {
-          spec: { template: { spec: { nodeSelector: { nowhere: value } } } },
-        });
-      await select("yes");
-      const printed = await run.start().fail();
-      expect(printed).toMatch(/ETCD_POD_UNSCHEDULABLE.*nodeSelector/);
-      await select(null);
+      const { stack } = run.scenario;
+      await failWithNodeSelector(run);
+      await stack.set({ "etcd:rollout.stepTimeout": "20s" });
+      await failWithSecondBudget(run);
+      await failWithCordon(run);
       await stack.set({ "etcd:rollout.stepTimeout": "2m" });
     },
     restarts: 3,
@@ -88,7 +52,7 @@ describeOnCluster("faults: members that cannot start or serve", () => {
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
     during: "a restart of all members",
-    fault: "the alarm NOSPACE is raised before the update, and again during it",
+    fault: "the NOSPACE alarm is raised before the update, and again during it",
     edit: ({ stack }) => stack.set({ "etcd:rollout.restart": "alarm", "etcd:rollout.stepTimeout": "20s" }),
     happens: async (run) => {
       const { stack } = run.scenario;
@@ -109,3 +73,46 @@ describeOnCluster("faults: members that cannot start or serve", () => {
     stopsWrites: "etcd refuses writes while the alarm is raised",
   });
 });
+
+/** Somebody edits the workload so that no pod can be scheduled. */
+async function failWithNodeSelector(run: FaultRun): Promise<void> {
+  const { kube, namespace } = run.scenario;
+  const select = (value: string | null) =>
+    kube.edit("apps/v1", "StatefulSet", CLUSTER, namespace, {
+      spec: { template: { spec: { nodeSelector: { nowhere: value } } } },
+    });
+  await select("yes");
+  expect(await run.start().fail()).toMatch(/ETCD_POD_UNSCHEDULABLE.*nodeSelector/);
+  await select(null);
+}
+
+/** A second budget for the same pods forbids evictions. */
+async function failWithSecondBudget(run: FaultRun): Promise<void> {
+  const { kube, namespace } = run.scenario;
+  await kube.apply({
+    apiVersion: "policy/v1",
+    kind: "PodDisruptionBudget",
+    metadata: { name: "stricter", namespace },
+    spec: { maxUnavailable: 0, selector: { matchLabels: { "app.kubernetes.io/component": "member" } } },
+  });
+  expect(await run.start().fail()).toMatch(/ETCD_RESTART_BLOCKED.*delete pdb stricter/);
+  await kube.delete("policy/v1", "PodDisruptionBudget", "stricter", namespace);
+}
+
+/** All nodes are cordoned while the first member starts. */
+async function failWithCordon(run: FaultRun): Promise<void> {
+  const { kube, namespace } = run.scenario;
+  const before = (await kube.list("v1", "Pod", namespace)).map(({ metadata }) => metadata.uid);
+  const update = run.start();
+  await eventually("the first new pod to have a node", 120_000, async () =>
+    (await kube.list("v1", "Pod", namespace)).some(
+      ({ metadata, spec }) => metadata.name.match(/^etcd-\d$/) && !before.includes(metadata.uid) && spec.nodeName,
+    ),
+  );
+  const uncordon = await cordon(run.scenario);
+  try {
+    expect(await update.fail()).toMatch(/ETCD_RESTART_BLOCKED.*is cordoned/);
+  } finally {
+    await uncordon();
+  }
+}

@@ -1,17 +1,10 @@
-import {
-  describeCreation,
-  describeFault,
-  describeOnCluster,
-  eventually,
-  type FaultRun,
-  onScenario,
-  type Scenario,
-} from "../harness";
+import { describeFault, describeOnCluster, eventually, type FaultRun, onScenario, type Scenario } from "../harness";
 import { OPERATIONS, prepareFor } from "../harness/cases/interrupted";
 import { loseVolume, replaceMember } from "../harness/faults/replace-member";
 import { restarting } from "../harness/faults/restarting";
 import { whileRestarting } from "../harness/program/moments";
 import type { Scheme } from "../writer/config";
+import { create } from "./create";
 
 const GROUP = "Members that lose their volumes";
 
@@ -33,7 +26,7 @@ describeOnCluster("faults: members that lose their volumes", () => {
     run.fixedByHand();
   }
 
-  describeCreation("created with TLS", step, current, "https");
+  step("is created with TLS", () => create(current()));
 
   describeFault(GROUP, step, current, {
     ...OPERATIONS.issuer,

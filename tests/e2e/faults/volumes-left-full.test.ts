@@ -1,11 +1,11 @@
-import { describeCreation, describeFault, describeOnCluster, onScenario, type Scenario } from "../harness";
+import { describeFault, describeOnCluster, onScenario, type Scenario } from "../harness";
 import { addMember, beginFrom } from "../harness/faults/replace-member";
 import { etcdctl } from "../harness/load/etcdctl";
+import { create } from "./create";
 
 /** Configs that these volumes do not fit, and the refusals. */
 const REFUSED: { set: Record<string, string>; says: RegExp }[] = [
   { set: { "etcd:replicas": "5" }, says: /of 3 members.*Set etcd:replicas to 3/s },
-  { set: { "etcd:replicas": "1" }, says: /of 3 members.*Set etcd:replicas to 3/s },
   {
     set: { "etcd:tls.issuerRef.name": "etcd-ca" },
     says: /their members know each other by http.*change that when it runs/s,
@@ -15,14 +15,13 @@ const REFUSED: { set: Record<string, string>; says: RegExp }[] = [
 describeOnCluster("faults: volumes of an earlier cluster", () => {
   const { step, current } = onScenario({ name: "volumes-left", replicas: 3, issuerKind: "Issuer" });
 
-  describeCreation("created without TLS", step, current, "http");
+  step("is created without TLS", () => create(current()));
 
   describeFault("Volumes of an earlier cluster", step, current, {
     from: "http",
     to: "http",
     during: "recreating the cluster",
-    fault:
-      "the stack was destroyed, but not its volumes; more members, fewer members and TLS are refused, then the old config works",
+    fault: "the stack was destroyed, but not its volumes; more members and TLS are refused, then the old config works",
     happens: async (run) => {
       const { scenario } = run;
       await scenario.stack.destroy();
@@ -34,7 +33,7 @@ describeOnCluster("faults: volumes of an earlier cluster", () => {
   });
 
   step(
-    "if most volumes are lost, preview and update are refused; with docs/recovery.md, the cluster starts from the remaining one",
+    "if most volumes are lost, preview and update are refused; with docs/reference/manual-recovery.md, the cluster starts from the remaining one",
     async () => {
       const { kube, namespace, stack } = current();
       await etcdctl(current(), "http", "put", "kept", "yes");

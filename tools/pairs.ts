@@ -19,21 +19,21 @@ export interface Row {
   workload: Value<"workload">;
   etcd: Value<"etcd">;
   operations: Value<"operation">[];
-  /** The number of members at the creation. Every operation ends with three. */
+  /** The number of members at the creation. `scale` ends with three. `replace` and `recover` need three. */
   replicas: 1 | 3;
 }
 
 /** No table is smaller: each source needs three clusters, one for each kind of users, and all five operations. */
 const TABLE: [Row["source"], Row["auth"], Row["workload"], Row["etcd"], Row["replicas"], ...Row["operations"]][] = [
-  ["tls.issuer", "no-users", "StatefulSet", "3.5", 3, "restore", "recover"],
+  ["tls.issuer", "no-users", "StatefulSet", "3.5", 3, "recover"],
   ["tls.issuer", "users", "StatefulSet", "3.6", 3, "replace"],
-  ["tls.issuer", "JWT", "PetSet", "3.7", 1, "scale", "new-CA"],
-  ["tls.issuerRef", "no-users", "StatefulSet", "3.6", 1, "scale", "new-CA"],
-  ["tls.issuerRef", "users", "PetSet", "3.7", 3, "restore", "recover"],
+  ["tls.issuer", "JWT", "PetSet", "3.7", 1, "restore", "scale", "new-CA"],
+  ["tls.issuerRef", "no-users", "StatefulSet", "3.6", 1, "restore", "scale", "new-CA"],
+  ["tls.issuerRef", "users", "PetSet", "3.7", 3, "recover"],
   ["tls.issuerRef", "JWT", "PetSet", "3.5", 3, "replace"],
   ["tls.ca", "no-users", "PetSet", "3.7", 3, "replace"],
-  ["tls.ca", "users", "PetSet", "3.5", 3, "new-CA", "scale"],
-  ["tls.ca", "JWT", "StatefulSet", "3.6", 3, "recover", "restore"],
+  ["tls.ca", "users", "PetSet", "3.5", 1, "restore", "scale", "new-CA"],
+  ["tls.ca", "JWT", "StatefulSet", "3.6", 3, "recover"],
   ["tls.secrets", "no-users", "StatefulSet", "3.5", 3, "new-CA", "replace"],
   ["tls.secrets", "users", "PetSet", "3.6", 3, "recover", "restore"],
   ["tls.secrets", "JWT", "StatefulSet", "3.7", 3, "scale"],

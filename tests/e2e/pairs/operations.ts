@@ -12,26 +12,28 @@ import { plannedRecord } from "../harness/program/step-log";
 /** A key from before the first operation, and the value that every operation must keep or bring back. */
 export const ORDER = { key: "order", value: "paid" } as const;
 
-/** From three members to five and back; or from one to three, and then twice to one and back. */
+/** From one member to three, or from three to five and back. */
 export async function scale(scenario: Scenario): Promise<void> {
-  const { stack } = scenario;
   const first = scenario.members.length;
   if (scenario.source === "secrets") await nameNewPeers(scenario, first + 2);
   expectServed(await resize(scenario, first + 2));
-  await stack.preview({ expectNoChanges: true });
-  if (first === 3) return expectServed(await resize(scenario, 3));
-
-  // Clients of the member that stays notice nothing.
-  expectServed(await resize(scenario, 1, [`https://${scenario.members[0]!.address}`]));
-  await stack.preview({ expectNoChanges: true });
-  await growOverOldVolumes(scenario);
-
-  // Clients of the Service must retry, as docs/changes.md says.
-  expectServed(apartFromLastRemoval(await resize(scenario, 1)));
-  await growOverOldVolumes(scenario);
+  if (first === 1) return;
+  await scenario.stack.preview({ expectNoChanges: true });
+  expectServed(await resize(scenario, 3));
 }
 
-async function growOverOldVolumes(scenario: Scenario): Promise<void> {
+/** Clients of the member that stays notice nothing. */
+export async function shrinkWithClientsOfMember(scenario: Scenario): Promise<void> {
+  expectServed(await resize(scenario, 1, [`https://${scenario.members[0]!.address}`]));
+  await scenario.stack.preview({ expectNoChanges: true });
+}
+
+/** Clients of the Service must retry, as docs/changes.md says. */
+export async function shrinkWithClientsOfService(scenario: Scenario): Promise<void> {
+  expectServed(apartFromLastRemoval(await resize(scenario, 1)));
+}
+
+export async function growOverOldVolumes(scenario: Scenario): Promise<void> {
   const { stack, kube, namespace } = scenario;
   const claims = [1, 2].map((ordinal) => `data-${CLUSTER}-${ordinal}`);
   await stack.set({ "etcd:replicas": "3" });
@@ -119,7 +121,6 @@ export async function restore(scenario: Scenario): Promise<void> {
 export async function recover(scenario: Scenario): Promise<void> {
   const before = await revision(scenario);
   await lose(scenario, ["etcd-0", "etcd-2"]);
-  await scenario.stack.unset("etcd:backup.restore");
   const planned = await plan(scenario, { "etcd:rollout.recover": "etcd-1" });
   expect(planned).toContainEqual(expect.stringMatching(/^recover: .*etcd-1/));
   await scenario.stack.up({ skipPreview: true });
@@ -129,7 +130,7 @@ export async function recover(scenario: Scenario): Promise<void> {
 /** The revision is far above any that clients have seen, and no spare volume is left. */
 async function expectNewStart(scenario: Scenario, formerRevision: number): Promise<void> {
   expect(await revision(scenario)).toBeGreaterThanOrEqual(formerRevision + 1e9);
-  expect(await claimsOf(scenario)).toEqual(["data-etcd-0", "data-etcd-1", "data-etcd-2", "etcd-backups"]);
+  expect(await claimsOf(scenario)).toEqual([...scenario.members.map(({ name }) => `data-${name}`), "etcd-backups"]);
 }
 
 function expectServed(seen: Observed): void {

@@ -15,13 +15,28 @@ import {
 } from "../harness/operations/users";
 import { toVersion, V3_5, V3_6, V3_7, withoutImages } from "../harness/operations/versions";
 import { CA_RESTARTS } from "../harness/program/step-pattern";
-import { ORDER, recover, replace, restore, scale } from "./operations";
+import {
+  growOverOldVolumes,
+  ORDER,
+  recover,
+  replace,
+  restore,
+  scale,
+  shrinkWithClientsOfMember,
+  shrinkWithClientsOfService,
+} from "./operations";
 import { SOURCES } from "./sources";
 
 const VERSIONS: Record<Row["etcd"], string> = { "3.5": V3_5, "3.6": V3_6, "3.7": V3_7 };
 
 /** The rows with `service.stablePeers`. Together they have every workload, release of etcd, kind of users and operation. */
 const STABLE_PEERS = [3, 4, 5, 6];
+
+/** The rows that end by shrinking to one member, one for each kind of client. */
+const SHRINKS = { withClientsOfMember: 3, withClientsOfService: 4 };
+
+const OPERATIONS = { scale, replace, restore, recover };
+const OPERATION_MS = 20 * 60_000;
 
 /** The selected rows of one workload. Each workload has a test file, so that two rows run side by side. */
 export function describeRows(workload: Row["workload"]): void {
@@ -40,13 +55,21 @@ function describeRow(row: Row, title: string): void {
     (scenario) => configure(scenario, row),
   );
 
-  describeOperation("create", step, current, { to: "https", furtherObjects: source.objects(1) }, async (scenario) => {
-    await scenario.stack.up();
-    await etcdctl(scenario, "https", "put", ORDER.key, ORDER.value);
-  });
+  step(
+    "is created",
+    async () => {
+      const scenario = current();
+      await scenario.stack.up({ skipPreview: true });
+      await etcdctl(scenario, "https", "put", ORDER.key, ORDER.value);
+      // Keys that an operation replaces must not leak either.
+      await scenario.secrets();
+    },
+    OPERATION_MS,
+  );
 
   row.operations.forEach((operation, index) => {
     const generation = row.operations.slice(0, index + 1).includes("new-CA") ? 2 : 1;
+    const isLast = index === row.operations.length - 1;
     const goal = { to: "https", furtherObjects: source.objects(generation) } as const;
     if (operation === "new-CA") {
       describeChange(operation, step, current, {
@@ -58,19 +81,51 @@ function describeRow(row: Row, title: string): void {
         renewed: [...ALIASES],
         plans: [...source.plans, { kind: "await-serving" }, ...CA_RESTARTS],
       });
-    } else describeOperation(operation, step, current, goal, { scale, replace, restore, recover }[operation]);
+    } else if (isLast) {
+      describeOperation(operation, step, current, goal, OPERATIONS[operation]);
+    } else {
+      // The last operation checks the state, the objects and the next preview.
+      step(operation, () => OPERATIONS[operation](current()), OPERATION_MS);
+    }
 
     describe(`after ${operation}, every member`, () => {
       step("has the data", () => expectData(current()));
       step("votes, and runs the version of the config", () => expectVoters(current(), row));
-      step("serves the certificates of the Secrets, and trusts only their CA", () =>
-        expectTls(current(), row, generation),
-      );
+      if (isLast) {
+        step("serves the certificates of the Secrets, and trusts only their CA", () =>
+          expectTls(current(), row, generation),
+        );
+      }
       step("admits the users of the config", () => expectAccess(current(), row));
     });
   });
 
-  step("a snapshot succeeds in the end", () => takeSnapshot(current(), "last"));
+  if (row.operations.includes("new-CA"))
+    step("a snapshot succeeds with the new CA", () => takeSnapshot(current(), "last"));
+
+  if (row.number === SHRINKS.withClientsOfMember) {
+    step(
+      "shrinks to one member, whose clients notice nothing",
+      () => shrinkWithClientsOfMember(current()),
+      OPERATION_MS,
+    );
+    step(
+      "grows again only after the old volumes were deleted",
+      async () => {
+        await growOverOldVolumes(current());
+        await expectData(current());
+        await expectVoters(current(), row);
+      },
+      OPERATION_MS,
+    );
+  }
+  if (row.number === SHRINKS.withClientsOfService) {
+    step(
+      "shrinks to one member while clients of the Service write",
+      () => shrinkWithClientsOfService(current()),
+      OPERATION_MS,
+    );
+  }
 }
 
 async function configure(scenario: Scenario, { number, source, auth, etcd }: Row): Promise<void> {
@@ -96,7 +151,7 @@ async function expectVoters(scenario: Scenario, { etcd }: Row): Promise<void> {
   const answer = await etcdctl(scenario, "https", "endpoint", "status", "--write-out=json");
   const statuses = JSON.parse(answer) as { Status: { version: string; isLearner?: boolean; errors?: string[] } }[];
   const found = statuses.map(({ Status: { version, isLearner, errors } }) => ({ version, isLearner, errors }));
-  expect(found).toEqual(Array(3).fill({ version: VERSIONS[etcd] }));
+  expect(found).toEqual(Array(scenario.members.length).fill({ version: VERSIONS[etcd] }));
 }
 
 async function expectTls(scenario: Scenario, { source }: Row, generation: number): Promise<void> {

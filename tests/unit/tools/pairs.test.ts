@@ -23,6 +23,11 @@ test.each(ROWS)("row $number and each of its operations are needed", (row) => {
   }
 });
 
+test("a single member is only restored before it is scaled to three", () => {
+  for (const { operations } of ROWS.filter(({ replicas }) => replicas === 1))
+    expect(operations.slice(0, 2)).toEqual(["restore", "scale"]);
+});
+
 test("rows are selected by number and by value", () => {
   expect(selectRows("")).toEqual(ROWS);
   expect(selectRows("12, tls.issuer").map(({ number }) => number)).toEqual([1, 2, 3, 12]);

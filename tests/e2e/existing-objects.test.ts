@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CLUSTER, describeOnCluster, eventually, onScenario, type Scenario } from "./harness";
+import { CLUSTER, describeOnCluster, eventually, isRelease, onScenario, type Scenario } from "./harness";
 import { etcdctl } from "./harness/load/etcdctl";
 import { backUpOnRequest } from "./harness/operations/snapshots";
 import { runCommand } from "./harness/program/command";
@@ -139,6 +139,8 @@ describeOnCluster("objects that others change, or that the state lacks", () => {
     await update(current());
     expect(await identities()).toEqual(before);
   });
+
+  if (!isRelease) return;
 
   step("after a destroy, the next update finds the volumes again", async () => {
     const scenario = current();

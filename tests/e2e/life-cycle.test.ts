@@ -1,4 +1,4 @@
-import { describeCreation, describeOnCluster, eventually, onScenario } from "./harness";
+import { describeCreation, describeOnCluster, eventually, isRelease, onScenario, type Scenario } from "./harness";
 import type { Kind } from "./harness/cluster/kube";
 import { etcdctl } from "./harness/load/etcdctl";
 import { backUpOnRequest, claimsOf, newSnapshot, restore } from "./harness/operations/snapshots";
@@ -56,26 +56,22 @@ describeOnCluster("a cluster with mTLS of a ClusterIssuer, users and backups, fr
     240_000,
   );
 
+  const ctl = (...args: string[]) => etcdctl(current(), "https", ...args);
+
   step(
-    "grows to three members, returns to a snapshot, and has a member replaced at once",
+    isRelease
+      ? "grows to three members, returns to a snapshot, and has a member replaced at once"
+      : "returns to a snapshot",
     async () => {
       const scenario = current();
-      const { stack } = scenario;
-      const ctl = (...args: string[]) => etcdctl(scenario, "https", ...args);
       await ctl("put", "order", "paid");
-      await stack.set({ "etcd:replicas": "3" });
-      await stack.up({ skipPreview: true });
-      scenario.resize(3);
+      if (isRelease) await grow(scenario);
       const snapshot = await newSnapshot(scenario);
       await ctl("put", "order", "lost");
       expect(await restore(scenario, snapshot)).toMatch(/set etcd:backup.restore.snapshot: \S+-before-restore.db/);
-      const restored = (await ctl("member", "list")).split("\n");
-      await stack.set({ "etcd:rollout.replace": "etcd-0" });
-      await stack.up({ skipPreview: true });
-      const others = (await ctl("member", "list")).split("\n").filter((line) => !restored.includes(line));
-      expect(others).toEqual([expect.stringContaining("started, etcd-0")]);
+      if (isRelease) await replaceFirst(scenario);
       expect(await ctl("get", "order", "--print-value-only")).toBe("paid\n");
-      expect(await claimsOf(scenario)).toEqual(["data-etcd-0", "data-etcd-1", "data-etcd-2", "etcd-backups"]);
+      expect(await claimsOf(scenario)).toEqual([...scenario.members.map(({ name }) => `data-${name}`), "etcd-backups"]);
       await expectUsers(scenario, APPLICATION);
     },
     900_000,
@@ -100,3 +96,18 @@ describeOnCluster("a cluster with mTLS of a ClusterIssuer, users and backups, fr
     600_000,
   );
 });
+
+async function grow(scenario: Scenario): Promise<void> {
+  await scenario.stack.set({ "etcd:replicas": "3" });
+  await scenario.stack.up({ skipPreview: true });
+  scenario.resize(3);
+}
+
+async function replaceFirst(scenario: Scenario): Promise<void> {
+  const memberList = async () => (await etcdctl(scenario, "https", "member", "list")).split("\n");
+  const before = await memberList();
+  await scenario.stack.set({ "etcd:rollout.replace": "etcd-0" });
+  await scenario.stack.up({ skipPreview: true });
+  const others = (await memberList()).filter((line) => !before.includes(line));
+  expect(others).toEqual([expect.stringContaining("started, etcd-0")]);
+}

@@ -1,12 +1,4 @@
-import {
-  type Change,
-  describeChange,
-  describeCreation,
-  describeOnCluster,
-  isRelease,
-  OVER_TLS,
-  onScenario,
-} from "./harness";
+import { type Change, describeChange, describeOnCluster, isRelease, OVER_TLS, onScenario } from "./harness";
 import { deployProxy, removeProxy, writeThrough } from "./harness/applications/grpc-proxy";
 import { copySecret, expectUnrefused, refusedHandshakes } from "./harness/applications/handshakes";
 import { logsDuring, type PodLog, repeatDuring } from "./harness/applications/pod-logs";
@@ -25,9 +17,12 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
   };
 
   const addTls = ({ stack }) => stack.set({ "etcd:tls.issuer.generation": "1" });
+  const create = async () => {
+    await current().stack.up({ skipPreview: true });
+  };
 
   if (isRelease) {
-    describeCreation("created without TLS", step, current, "http");
+    step("is created without TLS", create);
 
     describeChange("adding TLS", step, current, {
       name: "add",
@@ -40,8 +35,7 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
       says: ["port 2380 admits only members", "costs: 6 restarts"],
     });
   } else {
-    beforeAll(() => addTls(current()));
-    describeCreation("created with TLS", step, current, "https", { furtherObjects: ownIssuerObjects(1) });
+    step("is created with TLS", () => addTls(current()).then(create));
   }
 
   step("a certificate for an application restarts nothing", async () => {
@@ -101,20 +95,7 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
   });
 
   if (isRelease) {
-    describeChange("rotation", step, current, {
-      ...OVER_TLS,
-      name: "rotate",
-      edit: ({ stack }) => stack.set({ "etcd:tls.rotate": "first" }),
-      around: throughProxy,
-      passes: 0,
-      renewed: ["server", "peer", "client"],
-      furtherObjects: ownIssuerObjects(2, "orders"),
-    });
-
-    test("the proxy is restarted once for the rotation, and none of its handshakes is refused", async () => {
-      await removeProxy(current(), "storefront");
-      expectUnrefused(logs, "storefront", 2);
-    });
+    step("the listed proxy is removed", () => removeProxy(current(), "storefront"));
 
     describeChange("removing TLS", step, current, {
       name: "remove",

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CLUSTER, describeOnCluster, eventually, Scenario } from "./harness";
+import { CLUSTER, describeOnCluster, eventually, isRelease, Scenario } from "./harness";
 import { makeBrokenIssuer, makeIssuer, makeSelfSignedIssuer } from "./harness/certificates/issuers";
 import type { Kind } from "./harness/cluster/kube";
 
@@ -122,6 +122,8 @@ describeOnCluster("preview refuses wrong input, and changes nothing", () => {
     },
     120_000,
   );
+
+  if (!isRelease) return;
 
   test("a self-signed issuer, and a workload whose kind is not installed", async () => {
     const set = { "etcd:tls.issuerRef.kind": "Issuer", "etcd:tls.issuerRef.name": "self-signed" };

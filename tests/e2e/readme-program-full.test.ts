@@ -1,7 +1,6 @@
 import { describeOnCluster, eventually, steps } from "./harness";
 import { environment } from "./harness/cluster/environment";
 import { Kube } from "./harness/cluster/kube";
-import { inTurn } from "./harness/load/turn";
 import { Project } from "./harness/program/project";
 import { readmeBlock } from "./harness/program/readme";
 import { small } from "./harness/program/small";
@@ -10,7 +9,8 @@ import { plannedRecord } from "./harness/program/step-log";
 const INSTALL_MS = 600_000;
 const UPDATE_MS = 300_000;
 
-describeOnCluster("README's program, in a project with the package installed from a git URL", () => {
+// tests/integration/install/readme.test.ts installs from a git URL.
+describeOnCluster("README's program, in a project with the package installed by npm", () => {
   const step = steps();
   let project: Project;
   let namespace: string;
@@ -26,8 +26,7 @@ describeOnCluster("README's program, in a project with the package installed fro
     "can be installed, and compiles",
     async () => {
       const program = readmeBlock("### In your own Pulumi program", "ts").replace("replicas: 3,", small());
-      // The installation compiles for minutes at a low priority, and would starve beside members under load.
-      project = await inTurn(() => Project.create({ main: "index.ts", program, packageManager: "npm", fromGit: true }));
+      project = await Project.create({ main: "index.ts", program, packageManager: "npm" });
       expect(await project.typeErrors()).toBe("");
       await project.pulumi("stack", "init", "pets");
     },

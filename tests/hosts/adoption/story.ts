@@ -39,8 +39,17 @@ export const SIGN_WITH_CA = 'ca: readFileSync("ca.pem", "utf8"), caKey: readFile
 
 const CLIENTS = 'args.tls.clients = [{ name: "orders" }]';
 
-/** Adopts the cluster with the block of the first preview. Then it gets TLS, or another CA. Returns the block. */
-export async function adoptAndChangeTls(story: Story, hasCaKey: boolean): Promise<string> {
+export interface Plot {
+  /** Whether the owner has the CA's key. */
+  hasCaKey?: boolean;
+  /** Runs between the first preview and the adoption. */
+  before?: (story: Story) => Promise<void>;
+  /** Later updates. Returns the files that clients need afterwards. */
+  after?: (story: Story) => Promise<Files>;
+}
+
+/** Adopts the cluster with the block of the first preview. Returns the block. */
+export async function adopt(story: Story, { hasCaKey, before, after }: Plot): Promise<string> {
   const { cluster, operator } = story;
   const { files, layout, machines } = cluster;
   const identity = await cluster.identity(files);
@@ -51,13 +60,14 @@ export async function adoptAndChangeTls(story: Story, hasCaKey: boolean): Promis
         `stat -c "%n %a %U %Y" ${paths.join(" ")} $(dirname ${paths.join(" ")} | grep etcd)  | sed 's/ [0-9]*$//'; cat ${paths.join(" ")}`,
       );
     });
-  const before = installation();
+  const installed = installation();
   if (hasCaKey) {
     cluster.lendCa(operator.folder);
     operator.lines.push(SIGN_WITH_CA);
   }
   const block = await operator.pasteBlock();
   const served = await servedCertificates(cluster);
+  await before?.(story);
   const output = await upWithLocks(story, files, files && CLIENTS);
   if (files) {
     expect(output).toContain("nothing renews these files on the hosts");
@@ -66,14 +76,16 @@ export async function adoptAndChangeTls(story: Story, hasCaKey: boolean): Promis
     if (!hasCaKey) expect(await servedCertificates(cluster)).toEqual(served);
   }
   if (layout.hasPasswords) expect(await signInAsPatroni(cluster)).toContain("token");
-  const last = await (files ? rotateCa(story, hasCaKey) : addTls(story));
+  const last = after ? await after(story) : files;
   expect(await cluster.identity(last)).toEqual(identity);
-  expect(installation()).toEqual(before);
-  await operator.expectNoChanges();
+  expect(installation()).toEqual(installed);
+  // Every preview warns of a paused CA rotation.
+  if (files && !hasCaKey && !after) await operator.pulumi(["preview", "--expect-no-changes"]);
+  else await operator.expectNoChanges();
   return block;
 }
 
-async function rotateCa(story: Story, hasCaKey: boolean): Promise<Files> {
+export async function rotateCa(story: Story, hasCaKey: boolean): Promise<Files> {
   const { cluster, operator } = story;
   if (hasCaKey) {
     await cluster.expectServing(await operator.clientFiles("issued"));
@@ -87,7 +99,7 @@ async function rotateCa(story: Story, hasCaKey: boolean): Promise<Files> {
   return moved;
 }
 
-async function addTls(story: Story): Promise<Files> {
+export async function addTls(story: Story): Promise<Files> {
   const tls = `delete args.adopt; args.tls = { ca: {}, client: { alsoPlaintext: true } }; ${CLIENTS}`;
   await upWithLocks(story, undefined, tls);
   const files = await story.operator.clientFiles("orders");

@@ -1,29 +1,69 @@
 import { describeWithMachines } from "../systemd/machine";
 import { LAYOUTS } from "./layouts";
-import { adoptAndChangeTls, STORY_MS, withLayout } from "./story";
+import { failFirst, overwriteUnits } from "./mishaps";
+import { addTls, adopt, type Plot, rotateCa, STORY_MS, withLayout } from "./story";
 
-/** A layout, whether its owner has the CA's key, and what the block has and lacks. */
-const TABLE: [name: string, hasCaKey: boolean, has: string[], lacks: RegExp][] = [
-  ["Debian's package", false, ['dataDir: "/var/lib/etcd/default"', 'binary: { path: "/usr/bin/etcd" }'], /tls|extra/],
-  ["Kubernetes the Hard Way, one member", true, ['name: "controller"', '"kubernetes.default"'], /pause|extra/],
-  ["Kubernetes the Hard Way, three members", false, ["pauseCAChange: true", '"10.32.0.1"'], /version|extra/],
-  ["Percona's guide", false, ['version: "3.5.'], /tls|extra|dataDir/],
-  ["Kubespray", true, ['"election-timeout": "5000"', '"etcd.kube-system.svc"', 'retention: "8"'], /proxy|max-|quota/],
-  ["Autobase", true, ["configDir", 'auth: "verify"', '"initial-election-tick-advance": "false"'], /GOMAX|minVersion/],
-  ["etcdadm", false, ['path: "/opt/bin/etcd"', '{ name: "GOMAXPROCS", value: "3" }'], /strict|configDir/],
-  ["Pigsty", false, ["rootPassword", 'auth: "verify"', '"quota-backend-bytes": "8589934592"'], /heartbeat/],
-];
+interface Row extends Plot {
+  /** What the block has and lacks. */
+  has: string[];
+  lacks: RegExp;
+  /** The rest of the test's title. */
+  title?: string;
+}
+
+/** Each kind of later update runs on only one layout. */
+const TABLE: Record<string, Row> = {
+  "Debian's package": {
+    has: ['dataDir: "/var/lib/etcd/default"', 'binary: { path: "/usr/bin/etcd" }'],
+    lacks: /tls|extra/,
+    title: "then it gets TLS",
+    after: addTls,
+  },
+  "Kubernetes the Hard Way, one member": {
+    hasCaKey: true,
+    has: ['name: "controller"', '"kubernetes.default"'],
+    lacks: /pause|extra/,
+    title: "then its CA is rotated with a pause",
+    after: (story) => rotateCa(story, true),
+  },
+  "Kubernetes the Hard Way, three members": { has: ["pauseCAChange: true", '"10.32.0.1"'], lacks: /version|extra/ },
+  "Percona's guide": {
+    has: ['version: "3.5.'],
+    lacks: /tls|extra|dataDir/,
+    title: "after a member that cannot start on its new unit has stopped the first update",
+    before: failFirst,
+  },
+  Kubespray: {
+    hasCaKey: true,
+    has: ['"election-timeout": "5000"', '"etcd.kube-system.svc"', 'retention: "8"'],
+    lacks: /proxy|max-|quota/,
+    title: "then the units that the installer overwrites are put back, before and after a CA rotation",
+    after: overwriteUnits,
+  },
+  Autobase: {
+    hasCaKey: true,
+    has: ["configDir", 'auth: "verify"', '"initial-election-tick-advance": "false"'],
+    lacks: /GOMAX|minVersion/,
+  },
+  etcdadm: { has: ['path: "/opt/bin/etcd"', '{ name: "GOMAXPROCS", value: "3" }'], lacks: /strict|configDir/ },
+  Pigsty: {
+    has: ["rootPassword", 'auth: "verify"', '"quota-backend-bytes": "8589934592"'],
+    lacks: /heartbeat/,
+    title: "then the paused CA rotation is completed",
+    after: (story) => rotateCa(story, false),
+  },
+};
 
 /** The layout that CI runs. */
 export const IN_CI = "Pigsty";
 
 export function describeLayouts(isChosen: (name: string) => boolean): void {
-  describeWithMachines("is adopted with the block of one preview, and changes its TLS while clients hold locks", () => {
-    for (const [name, hasCaKey, has, lacks] of TABLE.filter(([each]) => isChosen(each)))
+  describeWithMachines("is adopted with the block of one preview while clients hold locks", () => {
+    for (const [name, { title, has, lacks, ...plot }] of Object.entries(TABLE).filter(([each]) => isChosen(each)))
       test(
-        name,
+        title ? `${name}; ${title}` : name,
         withLayout(LAYOUTS[name]!, async (story) => {
-          const block = await adoptAndChangeTls(story, hasCaKey);
+          const block = await adopt(story, plot);
           for (const text of has) expect(block).toContain(text);
           expect(block).not.toMatch(lacks);
         }),

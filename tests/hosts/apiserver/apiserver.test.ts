@@ -96,13 +96,16 @@ function describeRecipe(count: number): void {
     await apiserver.start(flags);
   });
 
-  test("no write fails while every certificate is replaced", async () => {
-    const { restarts, once } = await measure("rotate the certificates", () => up('{ ca: {}, rotate: "1" }'));
-    expect(restarts).toEqual({ etcd: 0, apiserver: 0 });
-    expect(once.failed).toEqual([]);
-  });
+  // Nothing restarts, so the number of members makes no difference.
+  const rotate = count > 1 ? ', rotate: "1"' : "";
+  if (rotate)
+    test("no write fails while every certificate is replaced", async () => {
+      const { restarts, once } = await measure("rotate the certificates", () => up(`{ ca: {}${rotate} }`));
+      expect(restarts).toEqual({ etcd: 0, apiserver: 0 });
+      expect(once.failed).toEqual([]);
+    });
 
-  const paused = '{ ca: { generation: 2 }, rotate: "1", pauseCAChange: true }';
+  const paused = `{ ca: { generation: 2 }${rotate}, pauseCAChange: true }`;
 
   /** Whether the first member answers a client with the files in these folders. */
   function admits(ca: string, client: string): boolean {
@@ -123,7 +126,7 @@ function describeRecipe(count: number): void {
     const both = await cas();
     expect(both).toHaveLength(2);
     expect(both).toContain(old);
-    expect(await program.pulumi("preview", "--expect-no-changes")).toContain("pauses the change of the CA");
+    expect(await program.pulumi("preview", "--expect-no-changes")).toContain("pauses the CA rotation");
     const state = await program.pulumi("stack", "export");
     expect([/-ca-1"/.test(state), state.includes("PRIVATE KEY")]).toEqual([true, false]);
   });
@@ -131,7 +134,7 @@ function describeRecipe(count: number): void {
   test("a restarted kube-apiserver trusts both CAs, so that the change can be completed", async () => {
     const restart = await measure("2. restart kube-apiserver", () => apiserver.restart());
     expect(restart.restarts).toEqual({ etcd: 0, apiserver: 1 });
-    const drop = await measure("3. end the pause", () => up('{ ca: { generation: 2 }, rotate: "1" }'));
+    const drop = await measure("3. end the pause", () => up(`{ ca: { generation: 2 }${rotate} }`));
     expect(drop.restarts).toEqual({ etcd: count, apiserver: 0 });
     await apiserver.ready();
     expect(refusals()).toEqual([]);
@@ -140,12 +143,14 @@ function describeRecipe(count: number): void {
     expect(/-ca-1"/.test(await program.pulumi("stack", "export"))).toBe(false);
   });
 
-  test("if the CA is replaced in one step, the kube-apiserver has no etcd until it is restarted", async () => {
-    await up('{ ca: { generation: 3 }, rotate: "1" }');
-    await apiserver.unready();
-    expect(refusals()).not.toEqual([]);
-    await apiserver.restart();
-  });
+  // More members would only add restarts.
+  if (count === 1)
+    test("if the CA is replaced in one step, the kube-apiserver has no etcd until it is restarted", async () => {
+      await up("{ ca: { generation: 3 } }");
+      await apiserver.unready();
+      expect(refusals()).not.toEqual([]);
+      await apiserver.restart();
+    });
 }
 
 describeWithMachines("a kube-apiserver and its etcd on one host", () => describeRecipe(1));

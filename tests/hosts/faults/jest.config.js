@@ -4,7 +4,6 @@ module.exports = {
   rootDir: "../../..",
   testMatch: ["<rootDir>/tests/hosts/faults/*.test.ts"],
   testPathIgnorePatterns: ["/node_modules/"],
-  testSequencer: "<rootDir>/tests/hosts/faults/harness/longest-first.js",
   reporters: ["default", "<rootDir>/tests/release-reporter.js"],
   verbose: true,
 };

@@ -1,8 +1,6 @@
 import { describeStack } from "./harness/stack";
 import { whileWriting } from "./harness/writing";
 
-const group = "Machines come and go";
-
 describeStack(
   "members with TLS get other machines, one test after the other",
   (stack) => {
@@ -14,36 +12,33 @@ describeStack(
 
     test("one member grows to three", async () => {
       await stack.create({ tls: {}, hosts: [stack.entry(0)] });
-      await whileWriting(
-        stack,
-        { group, during: "one member grows to three", fault: "none", restarts: 2 },
-        async () => {
-          expect(await stack.change({ hosts: stack.hostList() })).toEqual([
-            ...["etcd-1", "etcd-2"].flatMap((name) => [
-              `grow: add ${name} as a learner`,
-              `grow: start ${name}`,
-              `grow: promote ${name} to a voter`,
-            ]),
-            "install the certificate server on every host",
-          ]);
-        },
-      );
+      await whileWriting(stack, { during: "one member grows to three", fault: "none", restarts: 2 }, async () => {
+        expect(await stack.change({ hosts: stack.hostList() })).toEqual([
+          ...["etcd-1", "etcd-2"].flatMap((name) => [
+            `grow: add ${name} as a learner`,
+            `grow: start ${name}`,
+            `grow: promote ${name} to a voter`,
+          ]),
+          "install the certificate server on every host",
+        ]);
+      });
     });
 
     test("the first machine is reimaged; the wrong name is declined, and stays so", async () => {
-      const row = { group, during: "`rollout.replace`", fault: "the first machine is reimaged", restarts: 1 };
+      const row = { during: "`rollout.replace`", fault: "the first machine is reimaged", restarts: 1 };
       await whileWriting(stack, row, async () => {
         stack.reimage(0);
+        await expect(stack.up()).rejects.toThrow(/^ETCD_HOST_DATA_LOST: etcd-0: its data is gone/);
         await expect(stack.up({ rollout: { replace: "etcd-1" } })).rejects.toThrow(/name etcd-0 instead/);
         await stack.change({ rollout: { replace: "etcd-0" } });
       });
       expect(await stack.change({ rollout: { replace: "etcd-1" } })).toEqual([]);
-      expect(stack.printed).toContain("an earlier update has declined this value");
+      expect(stack.printed).toContain("a previous update declined this value");
     });
 
     test("a dead machine is replaced by one with another address", async () => {
       const hosts = stack.hostList({ 1: stack.entry(3, 1) });
-      const row = { group, during: "`rollout.replace` with a new address", fault: "the machine is dead", restarts: 1 };
+      const row = { during: "`rollout.replace` with a new address", fault: "the machine is dead", restarts: 1 };
       await whileWriting(stack, row, async () => {
         await stack.hosts[1].stop();
         expect(await stack.refusal()).toMatch(/^ETCD_HOST_UNREACHABLE: etcd-1: .*\nIf a machine is gone for good/);
@@ -57,9 +52,9 @@ describeStack(
       expect(reverted).toMatch(/no request to move it is due/);
     });
 
-    test("the leader moves back to its former machine, which still has its old data", async () => {
+    test("the leader moves back to its previous machine, which still has its old data", async () => {
       lead(3);
-      const row = { group, during: "`rollout.replace` with a new address", fault: "the member leads", restarts: 1 };
+      const row = { during: "`rollout.replace` with a new address", fault: "the member leads", restarts: 1 };
       await whileWriting(stack, row, async () => {
         const steps = await stack.change({ hosts: stack.hostList(), rollout: { replace: "etcd-1/back" } });
         expect(steps[0]).toBe("replace: move leadership from etcd-1 to etcd-0");
@@ -71,7 +66,7 @@ describeStack(
 
     test("three members shrink to the second one", async () => {
       lead(2);
-      const row = { group, during: "three members shrink to one", fault: "one that leaves is dead, the other leads" };
+      const row = { during: "three members shrink to one", fault: "one that leaves is dead, the other leads" };
       await whileWriting(stack, { ...row, restarts: 0 }, async () => {
         await stack.hosts[0].stop();
         const steps = await stack.change({ hosts: [stack.entry(1)], rollout: {} });
@@ -84,12 +79,10 @@ describeStack(
       await stack.hosts[0].start();
     });
 
-    test("the removal is reverted, and TLS can be changed as before", async () => {
+    test("the removal is reverted", async () => {
       expect(await stack.change({ hosts: stack.hostList() })).toContain(
         "grow: set aside what etcd-0 has in its data directory",
       );
-      await stack.expectWhole();
-      await stack.change({ tls: { minVersion: "TLS1.3" } });
       await stack.expectWhole();
     });
   },

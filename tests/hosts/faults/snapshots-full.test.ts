@@ -2,7 +2,6 @@ import { eventually } from "../../integration/adapters/etcd/etcd-process";
 import { describeStack } from "./harness/stack";
 import { whileWriting } from "./harness/writing";
 
-const group = "Machines lose their data";
 const FOLDER = "/var/backups/etcd";
 const backup = { schedule: "0 0 1 1 *", retention: { count: 2 } };
 
@@ -59,25 +58,32 @@ describeStack(
       await stack.expectWhole();
     });
 
-    test("a running cluster gets a snapshot, and then its former data back", async () => {
+    test("a running cluster gets a snapshot, but only once", async () => {
       const snapshot = take(2);
       stack.etcdctl(0, "put", "key", "newer");
       const before = revision();
       await stack.change(restore(snapshot));
       await stack.expectWhole();
       expect(revision()).toBeGreaterThan(before);
-      const saved = stack.listed.flatMap(snapshots).find((name) => name.includes("before-restore"));
-      await stack.change(restore(saved));
-      await stack.expectWhole("newer");
-      stack.etcdctl(0, "put", "key", "precious");
+      await stack.change({ backup });
       // A reverted commit.
       expect(await stack.change(restore(snapshot))).toEqual([]);
       await stack.change({ backup });
     });
 
+    test("all three machines are reimaged, and get the data that was saved before that restore", async () => {
+      const saved = stack.listed.flatMap(snapshots).find((name) => name.includes("before-restore"));
+      stack.reimage(0, 1, 2);
+      expect(await stack.refusal()).toContain("set backup.restore.snapshot");
+      await stack.change(restore(saved));
+      await stack.expectWhole("newer");
+      stack.etcdctl(0, "put", "key", "precious");
+      await stack.change({ backup });
+    });
+
     test("two lost machines are recovered from the third, one at a new address", async () => {
       const fault = "one machine is reimaged, and another one is dead and gets a new address";
-      await whileWriting(stack, { group, during: "`rollout.recover`", fault, restarts: 3, pauses: true }, async () => {
+      await whileWriting(stack, { during: "`rollout.recover`", fault, restarts: 3, pauses: true }, async () => {
         await new Promise((resolve) => setTimeout(resolve, 6000));
         stack.reimage(0);
         await stack.hosts[1].stop();
@@ -88,14 +94,6 @@ describeStack(
       });
     });
 
-    test("all three machines are reimaged, and get a snapshot from another disk", async () => {
-      const snapshot = take(3);
-      stack.reimage(0, 2, 3);
-      expect(await stack.refusal({ rollout: {} })).toContain("set backup.restore.snapshot");
-      await stack.change({ rollout: {}, ...restore(snapshot) });
-      await stack.expectWhole();
-    });
-
     test("a destroy removes the timers and keeps the snapshots, from which a new stack starts", async () => {
       const snapshot = take(0);
       await stack.destroy();
@@ -103,7 +101,7 @@ describeStack(
         "etcd",
       );
       stack.reimage(0, 2, 3);
-      await stack.up({ tls: undefined, ...restore(snapshot) });
+      await stack.up({ hosts: [stack.entry(0)], tls: undefined, rollout: {}, ...restore(snapshot) });
       await stack.expectWhole();
     });
   },

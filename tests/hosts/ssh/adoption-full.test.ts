@@ -40,11 +40,11 @@ function dying(ports: HostsPorts, number: number, restarts: boolean): HostsPorts
 describeWithHosts("three hosts with an etcd that was set up by hand; a small supervisor instead of systemd", () => {
   const addresses = ["127.0.0.31", "127.0.0.32", "127.0.0.33"];
   const cluster = new HostsCluster(testHosts(...addresses), { adopt: true });
-  /** The same hosts, if the config does not ask for a takeover. */
+  /** The same hosts, if the config does not ask for an adoption. */
   const careful = new HostsCluster(cluster.hosts);
   const [old, next] = [new TestAuthority("old-ca"), new TestAuthority("new-ca")];
   /** People often issue certificates for addresses only. */
-  const former = old.issue(
+  const previous = old.issue(
     "kubernetes",
     [...addresses, "127.0.0.1"].map((address) => `IP:${address}`),
   );
@@ -53,8 +53,8 @@ describeWithHosts("three hosts with an etcd that was set up by hand; a small sup
 
   beforeAll(async () => {
     await cluster.start();
-    setUpByHand(cluster.hosts, { authority: old, leaf: former });
-    before = await answering(addresses[0]!, old, former);
+    setUpByHand(cluster.hosts, { authority: old, leaf: previous });
+    before = await answering(addresses[0]!, old, previous);
   });
   afterEach(async () => {
     await cluster.close();
@@ -67,9 +67,9 @@ describeWithHosts("three hosts with an etcd that was set up by hand; a small sup
 
   const wanted = () => cluster.request({ tls: {} }, [next], { server });
 
-  test("is refused, unless the config asks for a takeover", async () => {
+  test("is refused, unless the config asks for an adoption", async () => {
     await expect(careful.plan(careful.request({ tls: {} }, [next], { server }))).rejects.toThrow(
-      /etcd-0 has a service of this name that was not created by this program: .*\. To take over the etcd that it runs, set adopt/,
+      /etcd-0 has a service of this name that was not created by this program: .*\. To adopt the etcd that it runs, set adopt/,
     );
     await expect(cluster.plan(cluster.request({}))).rejects.toThrow("etcd:tls: is required, because etcd-0 uses TLS");
   });
@@ -79,7 +79,7 @@ describeWithHosts("three hosts with an etcd that was set up by hand; a small sup
     const { plan, notes } = await cluster.preview(wanted());
     expect(plan.filter((step) => /restart/.test(step))).toHaveLength(6);
     expect(plan.indexOf("trust bundle: add CN=new-ca")).toBe(0);
-    expect(notes).toContainEqual(expect.stringMatching(/^takes over etcd-0, etcd-1, etcd-2: the data, .* stay/));
+    expect(notes).toContainEqual(expect.stringMatching(/^adopts etcd-0, etcd-1, etcd-2: the data, .* stay/));
     expect(notes).toContain(
       "etcd-0, etcd-1, etcd-2: --cert-file: /etc/etcd/kubernetes.pem => /etc/etcd/tls/server/tls.crt",
     );
@@ -98,8 +98,8 @@ describeWithHosts("three hosts with an etcd that was set up by hand; a small sup
     expect(cluster.hosts[0]!.inside("ls /etc/etcd")).toBe("ca.pem\nkubernetes-key.pem\nkubernetes.pem\n");
   });
 
-  test("a killed takeover is completed by the next update, without a failed write", async () => {
-    const writer = new Writer(addresses, [overTls(old, former), overTls(next, server)], "takeover/");
+  test("a killed adoption is completed by the next update, without a failed write", async () => {
+    const writer = new Writer(addresses, [overTls(old, previous), overTls(next, server)], "adoption/");
     writer.ways = writer.ways.map((way) => ({ ...way, ca: old.ca + next.ca }));
     writer.start();
     await expect(cluster.up(wanted(), (ports) => dying(ports, 2, true))).rejects.toThrow("killed");
@@ -111,13 +111,13 @@ describeWithHosts("three hosts with an etcd that was set up by hand; a small sup
     expect(await answering(addresses[0]!, next, server)).toEqual(before);
   });
 
-  test("afterwards the config need not ask for a takeover any more, and nothing of the former setup is lost", async () => {
+  test("afterwards the config need not ask for an adoption any more, and nothing of the previous setup is lost", async () => {
     expect(await cluster.plan(wanted())).toEqual([]);
     careful.earlier = cluster.earlier;
     expect(await careful.plan(careful.request({ tls: {} }, [next], { server }))).toEqual([]);
     for (const host of cluster.hosts) {
       const kept = host.inside("cat /etc/systemd/system/etcd.service.replaced");
-      expect(kept).toBe(handMadeUnit(cluster.hosts, host, { authority: old, leaf: former }));
+      expect(kept).toBe(handMadeUnit(cluster.hosts, host, { authority: old, leaf: previous }));
       expect(host.inside("ls /etc/etcd")).toContain("kubernetes-key.pem");
       expect(host.inside("ps -o user= -C etcd").trim()).toBe("etcd");
     }

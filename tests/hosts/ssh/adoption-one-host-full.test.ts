@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { dirname, join } from "node:path";
 import { findEtcd } from "../../integration/adapters/etcd/etcd-process";
-import { setUpByHand, write } from "./hand-made";
+import { setUpByHand } from "./hand-made";
 import { answering } from "./identities";
 import { describeSideBySide, type OwnHost } from "./side-by-side";
 import { overTls } from "./writer";
@@ -9,22 +9,30 @@ import { overTls } from "./writer";
 jest.setTimeout(300_000);
 
 describeSideBySide("one host with an etcd that was set up by hand; a small supervisor instead of systemd", {
-  "with TLS for clients only: peers get TLS, too, and the present certificate stays": {
-    address: "127.0.0.41",
+  "without TLS: TLS can be added in the same update": {
+    address: "127.0.0.45",
     run: async (own) => {
       const { address, authority, cluster, host, server } = own;
-      setUpByHand([host], { authority, leaf: server, clientsOnly: true });
-      const before = await answering(address, authority, server);
+      setUpByHand([host]);
+      const before = await answering(address);
       const request = cluster.request({ tls: {} }, [authority], { server });
-      expect(await own.takeOver(request, [overTls(authority, server)])).toBe(2);
+      expect(await own.adopt(request, [{ scheme: "http" }, overTls(authority, server)])).toBe(1);
       expect(await answering(address, authority, server)).toEqual(before);
     },
   },
-  "without TLS, as Debian's package runs it, with its settings in the environment: one restart": {
-    address: "127.0.0.42",
-    run: packagedService,
+  "with a dedicated HTTP port: the config needs that key, and HTTP clients keep working": {
+    address: "127.0.0.184",
+    run: async (own) => {
+      const { address, authority, cluster, host, server } = own;
+      setUpByHand([host], { authority, leaf: server, httpPort: 2382 });
+      const before = await answering(address, authority, server);
+      const request = (settings) => cluster.request({ tls: {}, settings }, [authority], { server });
+      await expect(cluster.plan(request({}))).rejects.toThrow(/settings.httpPort.*Set it to 2382/);
+      expect(await own.adopt(request({ httpPort: 2382 }), [{ ...overTls(authority, server), port: 2382 }])).toBe(1);
+      expect(await answering(address, authority, server)).toEqual(before);
+    },
   },
-  "Debian's etcd 3.4 is refused, and is taken over after the steps that the refusal names": {
+  "Debian's etcd 3.4 is refused, and is adopted after the steps that the refusal names": {
     address: "127.0.0.44",
     run: tooOld,
   },
@@ -69,48 +77,7 @@ async function tooOld(own: OwnHost): Promise<void> {
     `rm /usr/local/bin/etcd; cp ${process.env.ETCD_BINARY_3_5} /usr/local/bin/etcd; systemctl restart etcd.service`,
   );
   await answering(address, authority, server);
-  expect(await own.takeOver(request(version!), [overTls(authority, server)])).toBe(1);
+  expect(await own.adopt(request(version!), [overTls(authority, server)])).toBe(1);
   expect(await answering(address, authority, server)).toEqual(before);
   expect(etcdctl("get", "order")).toBe("order\npaid\n");
-}
-
-async function packagedService(own: OwnHost): Promise<void> {
-  const { address, cluster, host } = own;
-  host.inside("useradd --system --user-group etcd 2>/dev/null; install -d -o etcd -g etcd -m 700 /var/lib/etcd");
-  write(host, "/etc/default/etcd", "ETCD_SNAPSHOT_COUNT=5000");
-  write(host, "/usr/lib/systemd/system/etcd.service", packaged(address));
-  host.inside("systemctl daemon-reload; systemctl start etcd.service");
-  const before = await answering(address);
-  await expect(cluster.plan(cluster.request({}))).rejects.toThrow(
-    /etcd:dataDir = "\/var\/lib\/etcd": .* Set dataDir to \/var\/lib\/etcd\/default\n.*extraArgs.snapshot-count: /,
-  );
-  const settings = { dataDir: "/var/lib/etcd/default", settings: { snapshotCount: 5000 } };
-  expect(await own.takeOver(cluster.request(settings), [{ scheme: "http" }])).toBe(1);
-  expect(await answering(address)).toEqual(before);
-}
-
-/** As Debian's package `etcd-server` installs it. Its `%H` and `%p` are written out. */
-function packaged(address: string): string {
-  return `[Unit]
-Description=etcd - highly-available key value store
-After=network.target
-Wants=network-online.target
-
-[Service]
-Environment=ETCD_NAME=etcd-0
-Environment=ETCD_DATA_DIR=/var/lib/etcd/default
-Environment=ETCD_LISTEN_CLIENT_URLS=http://${address}:2379
-Environment=ETCD_ADVERTISE_CLIENT_URLS=http://${address}:2379
-Environment=ETCD_LISTEN_PEER_URLS=http://${address}:2380
-EnvironmentFile=-/etc/default/etcd
-Type=notify
-User=etcd
-PermissionsStartOnly=true
-ExecStart=/usr/local/bin/etcd
-Restart=on-abnormal
-LimitNOFILE=65536
-
-[Install]
-WantedBy=multi-user.target
-Alias=etcd2.service`;
 }

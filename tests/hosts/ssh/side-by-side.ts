@@ -4,7 +4,7 @@ import { HostsCluster } from "./cluster";
 import { describeWithHosts, type TestHost, testHosts } from "./test-host";
 import { type ClientWay, expectUndisturbed, Writer } from "./writer";
 
-/** A host with an etcd that somebody has set up, and that the config takes over. */
+/** A host with an etcd that somebody has set up, and that the config adopts. */
 export class OwnHost {
   readonly cluster: HostsCluster<TestHost>;
   readonly host: TestHost;
@@ -17,9 +17,9 @@ export class OwnHost {
     this.server = this.cluster.leaf(this.authority, "kubernetes");
   }
 
-  /** Takes the member over while a client writes. Returns the number of restarts. */
-  async takeOver(request: HostsRequest, ways: ClientWay[]): Promise<number> {
-    const writer = new Writer([this.address], ways, "takeover/").start();
+  /** Adopts the member while a client writes. Returns the number of restarts. */
+  async adopt(request: HostsRequest, ways: ClientWay[]): Promise<number> {
+    const writer = new Writer([this.address], ways, "adoption/").start();
     const { preview, outcome } = await this.cluster.up(request);
     expectUndisturbed(await writer.stop());
     expect(outcome.steps).toEqual(preview.plan);

@@ -56,17 +56,6 @@ describeWithHosts("three hosts with real sshd and etcd; a small supervisor inste
     expect(cluster.hosts[0]!.inside("ps -o user= -C etcd").trim()).toBe("etcd");
   });
 
-  test("systemd restarts a killed member after five seconds", async () => {
-    const [host] = cluster.hosts;
-    const pid = () => host!.inside("pgrep -x etcd || true").trim();
-    const before = pid();
-    host!.inside("pkill -9 -x etcd");
-    await new Promise((resolve) => setTimeout(resolve, 2000));
-    expect(pid()).toBe("");
-    await verifyMembership(new Cluster(cluster.ports(cluster.earlier!.spec), cluster.earlier!.spec));
-    expect(pid()).not.toBe(before);
-  });
-
   test("TLS is added in two passes, without a failed write", async () => {
     server = cluster.leaf(old, "server");
     const writer = new Writer(ADDRESSES, [PLAIN, overTls(old, server)], "add/").start();
@@ -98,29 +87,6 @@ describeWithHosts("three hosts with real sshd and etcd; a small supervisor inste
     const refused = etcdctl("member", "list", endpoints, `--cacert=${old.caFile}`, "--command-timeout=3s");
     expect(refused.status).not.toBe(0);
     expect(refused.stdout).toBe("");
-  });
-
-  test("a member without data does not start, until it is replaced by a new member", async () => {
-    const { spec } = cluster.earlier!;
-    const request = cluster.request({ tls: {} }, [old], { server });
-    const host = cluster.hosts[1]!;
-    const way = ["--endpoints=https://127.0.0.11:2379,https://127.0.0.13:2379", `--cacert=${old.caFile}`];
-    const files = [...way, `--cert=${server.certificateFile}`, `--key=${server.keyFile}`];
-    host.inside("systemctl stop etcd.service; rm -rf /var/lib/etcd/member; systemctl start etcd.service");
-    await new Promise((resolve) => setTimeout(resolve, 6000));
-    expect(host.inside("systemctl show etcd.service --property=SubState")).toContain("auto-restart");
-    expect(host.inside("find /var/lib/etcd -name '*.wal'")).toBe("");
-    const id = etcdctl("member", "list", ...files).stdout.match(/^(\w+), started, etcd-1,/m)?.[1] ?? "";
-    etcdctl("member", "remove", id, ...files);
-    const added = etcdctl("member", "add", "etcd-1", "--peer-urls=https://127.0.0.12:2380", ...files).stdout;
-    const printed = added.split("\n").filter((line) => /^ETCD_INITIAL_CLUSTER(_STATE)?=/.test(line));
-    expect(printed).toHaveLength(2);
-    host.inside(`systemctl stop etcd.service; echo '${printed.join("\n")}' >/etc/etcd/pulumi-etcd/bootstrap.env`);
-    host.inside("systemctl start etcd.service");
-    await verifyMembership(new Cluster(cluster.ports(spec), spec));
-    expect(await cluster.plan(request)).toEqual(["bootstrap: members without data can no longer join"]);
-    await cluster.up(request);
-    expect(await cluster.plan(request)).toEqual([]);
   });
 
   test("only root and etcd's group can read the keys on the hosts", () => {

@@ -14,7 +14,7 @@ describeWithMachines("a machine whose etcd was set up by hand", () => {
   const cluster = new HostsCluster(machines(1), { adopt: true });
   const machine = cluster.hosts[0]!;
   const [old, next] = [new TestAuthority("old-ca"), new TestAuthority("new-ca")];
-  const former = cluster.leaf(old, "kubernetes");
+  const previous = cluster.leaf(old, "kubernetes");
   const server = cluster.leaf(next, "server");
   const request = () => cluster.request({ tls: {} }, [next], { server });
 
@@ -25,7 +25,7 @@ describeWithMachines("a machine whose etcd was set up by hand", () => {
     await cluster.start();
     machine.inside("mkdir -p /etc/systemd/system/etcd.service.d");
     write(machine, "/etc/systemd/system/etcd.service.d/override.conf", "[Service]\nNice=-5");
-    setUpByHand([machine], { authority: old, leaf: former, clientsOnly: true });
+    setUpByHand([machine], { authority: old, leaf: previous, clientsOnly: true });
   });
   afterEach(() => cluster.close());
   afterAll(async () => {
@@ -37,8 +37,8 @@ describeWithMachines("a machine whose etcd was set up by hand", () => {
     return machine.inside(`systemctl show etcd.service --value --property=${name}`).trim();
   }
 
-  test("is taken over, and its drop-in stays in force", async () => {
-    const writer = new Writer([machine.address], [overTls(old, former), overTls(next, server)], "takeover/");
+  test("is adopted, and its drop-in stays in force", async () => {
+    const writer = new Writer([machine.address], [overTls(old, previous), overTls(next, server)], "adoption/");
     writer.ways = writer.ways.map((way) => ({ ...way, ca: old.ca + next.ca }));
     writer.start();
     const { preview, outcome } = await cluster.up(request());

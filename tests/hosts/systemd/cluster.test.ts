@@ -14,14 +14,14 @@ describeWithMachines("three machines with systemd", () => {
   const sha256 = createHash("sha256").update(readFileSync(file)).digest("hex");
   const cluster = new HostsCluster(machines(3), { binary: { file, sha256 } });
   const addresses = cluster.hosts.map(({ address }) => address);
-  const [old, next] = [new TestAuthority("old-ca"), new TestAuthority("new-ca")];
+  const authority = new TestAuthority("ca");
   let server: Leaf;
 
   beforeAll(() => cluster.start());
   afterEach(() => cluster.close());
   afterAll(async () => {
     await cluster.remove();
-    for (const authority of [old, next]) authority.remove();
+    authority.remove();
   });
 
   /** What systemd says about the member of each machine. */
@@ -53,9 +53,9 @@ describeWithMachines("three machines with systemd", () => {
   });
 
   test("TLS is added without a failed write, and systemd restarts the members in the planned order", async () => {
-    server = cluster.leaf(old, "server");
-    const writer = new Writer(addresses, [{ scheme: "http" }, overTls(old, server)], "add/").start();
-    const { preview, outcome } = await cluster.up(cluster.request({ tls: {} }, [old], { server }));
+    server = cluster.leaf(authority, "server");
+    const writer = new Writer(addresses, [{ scheme: "http" }, overTls(authority, server)], "add/").start();
+    const { preview, outcome } = await cluster.up(cluster.request({ tls: {} }, [authority], { server }));
     expectUndisturbed(await writer.stop());
     expect(preview.operation).toBe("add");
     expect(outcome.steps).toEqual(preview.plan);
@@ -67,35 +67,23 @@ describeWithMachines("three machines with systemd", () => {
 
   test("new certificates of the same CA are served without a restart", async () => {
     const before = services("InvocationID");
-    server = cluster.leaf(old, "rotated");
-    const { outcome } = await cluster.up(cluster.request({ tls: {} }, [old], { server }));
+    server = cluster.leaf(authority, "rotated");
+    const { outcome } = await cluster.up(cluster.request({ tls: {} }, [authority], { server }));
     expect(outcome.steps).toEqual(["install the certificate server on every host"]);
     expect(services("InvocationID")).toEqual(before);
     await expectHealthy();
   });
 
-  test("a new CA replaces the old one without a failed write", async () => {
-    const before = server;
-    server = cluster.leaf(next, "server");
-    const writer = new Writer(addresses, [overTls(old, before), overTls(next, server)], "ca/");
-    writer.ways = writer.ways.map((each) => ({ ...each, ca: old.ca + next.ca }));
-    writer.start();
-    const { outcome } = await cluster.up(cluster.request({ tls: {} }, [next], { server }));
-    expectUndisturbed(await writer.stop());
-    expect(outcome.restarts).toHaveLength(6);
-    expect(await cluster.plan(cluster.request({ tls: {} }, [next], { server }))).toEqual([]);
-  });
-
   test("a member serves again after its machine has rebooted", async () => {
-    const writer = new Writer(addresses, [overTls(next, server)], "reboot/").start();
+    const writer = new Writer(addresses, [overTls(authority, server)], "reboot/").start();
     await cluster.hosts[1]!.reboot();
     await expectHealthy();
     expectWritesKept(await writer.stop());
-    expect(await cluster.plan(cluster.request({ tls: {} }, [next], { server }))).toEqual([]);
+    expect(await cluster.plan(cluster.request({ tls: {} }, [authority], { server }))).toEqual([]);
   });
 
   test("the cluster serves again after a power cut of all machines, with its data", async () => {
-    const writer = new Writer(addresses, [overTls(next, server)], "power/").start();
+    const writer = new Writer(addresses, [overTls(authority, server)], "power/").start();
     await new Promise((resolve) => setTimeout(resolve, 5000));
     await Promise.all(cluster.hosts.map((host) => host.stop()));
     await cluster.start();

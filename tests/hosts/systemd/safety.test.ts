@@ -43,7 +43,7 @@ describeWithMachines("a machine that others use, too", () => {
 
   test("data of another program is refused", async () => {
     machine.inside("mkdir -p /var/lib/etcd/default/member");
-    expect(await refused()).toMatch(/^etcd:dataDir = "\/var\/lib\/etcd": etcd-0 has files in this folder: default/);
+    expect(await refused()).toMatch(/^etcd:dataDir = "\/var\/lib\/etcd": etcd-0 has files in this directory: default/);
     machine.inside("rm -r /var/lib/etcd");
   });
 

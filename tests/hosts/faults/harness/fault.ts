@@ -9,8 +9,6 @@ import type { HostUpdate } from "./update";
 
 /** Something that goes wrong during an update of three members on hosts, and its expected outcome. */
 export interface HostFault {
-  /** The first part of the test's title. */
-  group: string;
   /** Purpose of the update, such as `adding TLS`. */
   during: string;
   /** What goes wrong and when. */
@@ -26,7 +24,6 @@ export interface HostFault {
 }
 
 export const FAULT_OPTIONS: Known<HostFault> = {
-  group: true,
   during: true,
   fault: true,
   from: GOAL_OPTIONS,
@@ -43,7 +40,6 @@ const FORGET_KILLED = "rm -f /etc/etcd/pulumi-etcd/lease.json";
 export class FaultRun {
   readonly updates: HostUpdate[] = [];
   interrupted = 0;
-  #fixedByHand = false;
 
   constructor(
     readonly cluster: FaultyHosts,
@@ -81,16 +77,10 @@ export class FaultRun {
     this.host("etcd-0").inside(FORGET_KILLED);
   }
 
-  /** Somebody has done what the update could not do. */
-  fixedByHand(): void {
-    this.#fixedByHand = true;
-  }
-
   /** Lets the last update succeed, or one more. Returns which update has reached the state. */
   async finish(): Promise<string> {
     if (this.updates.every(({ succeeded }) => succeeded)) return "by the same update";
     if (!this.updates.at(-1)?.succeeded) await this.start().succeed();
-    if (this.#fixedByHand) return "by hand, then the next update";
     return this.interrupted > 1
       ? `by the next update, after ${this.interrupted} interrupted updates`
       : "by the next update";
@@ -120,7 +110,7 @@ export async function causeFault(cluster: FaultyHosts, fault: HostFault): Promis
   const events = cluster.events().map((all, host) => all.slice(before[host]!.length));
   const restarts = events.map(starts).reduce((sum, count) => sum + count, 0);
   const row = {
-    ...{ group: fault.group, during: fault.during, fault: fault.fault, restarts, needed: fault.restarts, reached },
+    ...{ during: fault.during, fault: fault.fault, restarts, needed: fault.restarts, reached },
     ...{ written: tally.acknowledged, lost: tally.lost.length, failed: tally.failed.length },
     ...{ longestMs: tally.longestMs, twoDown: twoDown(events) },
   };

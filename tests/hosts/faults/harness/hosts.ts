@@ -15,17 +15,13 @@ import { HostUpdate } from "./update";
 export interface Goal {
   /** Which CA signs the certificates; absent: no TLS. */
   ca?: "first" | "second";
-  /** Another value: another certificate. */
-  leaf?: string;
   /** Another value restarts all members. */
   restart?: string;
-  /** Default: the present release. */
-  version?: "3.6.18";
   /** How long an update waits for one step. Default: long enough for a loaded computer. */
   stepTimeout?: string;
 }
 
-export const GOAL_OPTIONS: Known<Goal> = { ca: true, leaf: true, restart: true, version: true, stepTimeout: true };
+export const GOAL_OPTIONS: Known<Goal> = { ca: true, restart: true, stepTimeout: true };
 
 /** Three machines with systemd, and updates of the members on them. */
 export class FaultyHosts extends HostsCluster<Machine> {
@@ -52,9 +48,9 @@ export class FaultyHosts extends HostsCluster<Machine> {
 
   requestFor(goal: Goal): HostsRequest {
     assertKnown("a goal", goal, GOAL_OPTIONS);
-    const { ca, restart, version, stepTimeout = "4m" } = goal;
+    const { ca, restart, stepTimeout = "4m" } = goal;
     const config = {
-      ...binaryOf(version),
+      ...copiedBinary(),
       ...(ca && { tls: {} }),
       rollout: { stepTimeout, ...(restart !== undefined && { restart }) },
     };
@@ -70,7 +66,7 @@ export class FaultyHosts extends HostsCluster<Machine> {
 
   /** Starts an update in a process of its own. */
   startUpdate(goal: Goal): HostUpdate {
-    const { access } = parseHosts(this.config(binaryOf(goal.version)));
+    const { access } = parseHosts(this.config(copiedBinary()));
     const { earlier } = this;
     return new HostUpdate({ access, request: this.requestFor(goal), ...(earlier && { earlier }) });
   }
@@ -79,8 +75,8 @@ export class FaultyHosts extends HostsCluster<Machine> {
     return this.hosts.map((host) => eventsIn(host.inside(LOG)));
   }
 
-  #leafOf({ ca = "first", leaf = "server" }: Goal): Leaf {
-    const name = `${ca}-${leaf}`;
+  #leafOf({ ca = "first" }: Goal): Leaf {
+    const name = `${ca}-server`;
     const issued = this.#leaves.get(name) ?? this.leaf(this.#authorities[ca], name);
     this.#leaves.set(name, issued);
     return issued;
@@ -88,8 +84,8 @@ export class FaultyHosts extends HostsCluster<Machine> {
 }
 
 /** The etcd that an update copies to the hosts. */
-function binaryOf(version: Goal["version"]) {
-  const file = findEtcd(version ? "etcd-3.6" : "etcd")!;
+function copiedBinary() {
+  const file = findEtcd("etcd")!;
   const sha256 = createHash("sha256").update(readFileSync(file)).digest("hex");
-  return { binary: { file, sha256 }, ...(version && { version }) };
+  return { binary: { file, sha256 } };
 }

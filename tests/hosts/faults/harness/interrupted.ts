@@ -11,7 +11,7 @@ export function describeInterruptions(operation: Pick<HostFault, "during" | "fro
   const { during, from, to } = operation;
   describeHostFaults([
     {
-      ...{ group: `Killed after each step: ${during}`, during, from, to },
+      ...{ during, from, to },
       fault: "each update is killed after the first step of a kind that no update before it has done",
       happens: killAfterEachKind,
       restarts: [6, 6],

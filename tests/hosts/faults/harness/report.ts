@@ -1,5 +1,5 @@
 import { type FaultRow, faultTable } from "../../../e2e/harness/reports/fault-report";
 
-export function recordHostFault(row: FaultRow): void {
-  process.stdout.write(`\n${faultTable([row])}\n`);
+export function recordHostFault(row: Omit<FaultRow, "group">): void {
+  process.stdout.write(`\n${faultTable([row as FaultRow])}\n`);
 }

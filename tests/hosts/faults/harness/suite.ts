@@ -21,6 +21,6 @@ export function describeHostFaults(faults: HostFault[], prepare: (cluster: Fault
     afterEach(() => cluster.close());
     afterAll(() => cluster.remove(), FAULT_TIMEOUT_MS);
 
-    test.each(faults)("$group: $during: $fault", (fault) => causeFault(cluster, fault), FAULT_TIMEOUT_MS);
+    test.each(faults)("$during: $fault", (fault) => causeFault(cluster, fault), FAULT_TIMEOUT_MS);
   });
 }

@@ -54,10 +54,6 @@ export class HostUpdate {
     return this.#over && this.#child.exitCode === 0;
   }
 
-  get planned(): string[] {
-    return this.#messages().flatMap(({ planned }) => planned ?? []);
-  }
-
   get done(): string[] {
     return this.#messages().flatMap(({ done }) => done ?? []);
   }

@@ -5,7 +5,7 @@ import { recordHostFault } from "./report";
  * Runs an accident and its repair while a client writes, and adds a row to the report. `restarts`: on how many machines
  * another process serves afterwards. `pauses`: whether writes may fail.
  */
-export async function whileWriting(stack, { group, during, fault, restarts, pauses = false }, story) {
+export async function whileWriting(stack, { during, fault, restarts, pauses = false }, story) {
   const processes = () =>
     stack.hosts.map((host) => (host.isOn ? host.inside("systemctl show etcd --value -p MainPID").trim() : "0"));
   const before = processes();
@@ -27,7 +27,7 @@ export async function whileWriting(stack, { group, during, fault, restarts, paus
   };
   const missed = Object.keys(limits).filter((limit) => !limits[limit]);
   recordHostFault({
-    ...{ group, during, fault, restarts: started, needed: [restarts, restarts], reached: "by the same update", missed },
+    ...{ during, fault, restarts: started, needed: [restarts, restarts], reached: "by the same update", missed },
     ...{ written: tally.acknowledged, lost: tally.lost.length, failed: tally.failed.length },
     ...{ longestMs: tally.longestMs, twoDown: pauses },
   });

@@ -76,13 +76,13 @@ test("a member of this program, and a service that is no etcd, are not found", (
   expect(readRunning(printed(text, { program: "/usr/bin/podman" }))).toBeUndefined();
 });
 
-test("the usual service file can be taken over; the notes say what stays and which flags change", () => {
+test("the usual unit file can be adopted; the notes say what stays and which flags change", () => {
   const { notes, problems, warnings } = adoption({});
   expect(warnings).toEqual([]);
   expect({ notes, problems }).toMatchInlineSnapshot(`
 {
   "notes": [
-    "takes over controller-0: the data, the cluster's ID, and the members' IDs and names stay. The previous unit file is kept as /etc/systemd/system/etcd.service.replaced; the files that it names stay, too",
+    "adopts controller-0: the data, the cluster's ID, and the members' IDs and names stay. The previous unit file is kept as /etc/systemd/system/etcd.service.replaced; the files that it names stay, too",
     "--cert-file: /etc/etcd/kubernetes.pem => /etc/etcd/tls/server/tls.crt",
     "--initial-cluster: controller-0=https://10.240.0.10:2380 => (none)",
     "--initial-cluster-state: new => (none)",
@@ -176,7 +176,7 @@ test.each<[string, Record<string, unknown>, Setup, string]>([
     "a folder for the log",
     {},
     { arguments: ["--wal-dir=/fast/wal"] },
-    "etcd:adopt: controller-0 runs with --wal-dir=/fast/wal, which cannot be taken over.",
+    "etcd:adopt: controller-0 runs with --wal-dir=/fast/wal, which adoption does not support.",
   ],
   [
     "another port",
@@ -221,7 +221,7 @@ test.each<[string, Record<string, unknown>, Setup]>([
   expect(problemsIn(raw, setup)).toEqual([]);
 });
 
-test("a host without etcd is refused, but not one that an interrupted takeover has finished", () => {
+test("a host without etcd is refused, but not one that an interrupted adoption has finished", () => {
   const { spec } = parseHosts({ hosts: hosts.map(({ name, address }) => ({ name, address })) });
   const { problems } = adoptionOf(spec, [{ isOwn: true }, { isOwn: false }]);
   expect(problems.map(({ rule }) => rule)).toEqual(["controller-1 runs no etcd as the service etcd"]);

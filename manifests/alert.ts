@@ -25,7 +25,7 @@ export function alertOf(
   { expr, for: duration, summary, description }: Condition,
 ): Alert {
   const job = jobOf(spec);
-  // A path in the package. As `runbook_url`, receivers would make a dead link of it.
+  // A path in the package. As `runbook_url`, receivers would render it as a dead link.
   const runbook = `docs/recovery.md#${alert.toLowerCase()}`;
   return {
     alert,

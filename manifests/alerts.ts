@@ -7,8 +7,8 @@ const HOUR = 3600;
 const DAY = 24 * HOUR;
 
 /**
- * Alerts that need to know the cluster. `trustHoldsUntil`: when the trust between members and clients ends without an
- * update, in seconds since 1970; absent if not known.
+ * Alerts that depend on the cluster's config. `trustHoldsUntil`: the Unix time at which members and clients stop
+ * trusting each other unless an update runs; undefined if unknown.
  */
 export function clusterAlerts(spec: EtcdSpec, trustHoldsUntil: string | undefined): Alert[] {
   return [
@@ -20,7 +20,7 @@ export function clusterAlerts(spec: EtcdSpec, trustHoldsUntil: string | undefine
   ];
 }
 
-/** These also fire if no member has a pod, and Prometheus has no metric of the cluster. */
+/** These also fire if no member has a pod, and Prometheus has no metrics for the cluster. */
 function missingMembers(spec: EtcdSpec): Alert[] {
   const { replicas } = spec;
   const missing = `${replicas} - (sum(up{job="${jobOf(spec)}"}) or vector(0))`;
@@ -29,20 +29,20 @@ function missingMembers(spec: EtcdSpec): Alert[] {
     alertOf(spec, "etcdMembersMissing", severity, {
       expr: `${missing} > ${more}`,
       for: duration,
-      summary: "Members do not run, or Prometheus cannot read their metrics.",
-      description: `{{ $value }} of ${replicas} members are missing. The cluster serves as long as no more than ${tolerated} are.`,
+      summary: "Members are down, or Prometheus cannot scrape them.",
+      description: `{{ $value }} of ${replicas} members are missing. The cluster tolerates the loss of ${tolerated}.`,
     });
   return [alert("warning", 0, "10m"), alert("critical", tolerated, "3m")];
 }
 
-/** An update restarts every member within minutes. The members are not alike for longer only if it was interrupted. */
+/** An update restarts every member within minutes. Members differ for longer only if it was interrupted. */
 function unfinishedUpdate(spec: EtcdSpec): Alert {
   const selector = `{namespace="${spec.namespace}",statefulset="${spec.name}"}`;
   return alertOf(spec, "etcdUpdateUnfinished", "warning", {
     expr: `kube_statefulset_replicas${selector} - kube_statefulset_status_replicas_updated${selector} > 0`,
     for: "1h",
     summary: "An update of the cluster was interrupted.",
-    description: "{{ $value }} members still have their former settings. Run `pulumi up` to finish the update.",
+    description: "{{ $value }} members still have their old settings. Run `pulumi up` to finish the update.",
   });
 }
 
@@ -58,34 +58,34 @@ function lateCertificates(spec: EtcdSpec): Alert {
   return alertOf(spec, "etcdCertificateNotRenewed", "critical", {
     expr: `time() - ((${renewal}) > 0) > ${HOUR}`,
     for: "10m",
-    summary: "cert-manager does not renew a certificate.",
+    summary: "cert-manager has not renewed a certificate.",
     description:
-      "The Certificate {{ $labels.name }} should have been renewed {{ $value | humanizeDuration }} ago. When it expires, members refuse it. `kubectl describe` shows why it is not issued.",
+      "The Certificate {{ $labels.name }} should have been renewed {{ $value | humanizeDuration }} ago. When it expires, members will reject it. `kubectl describe` shows why it has not been issued.",
   });
 }
 
-/** Before the first snapshot, the time counts from the creation of the CronJob. */
+/** Before the first snapshot, the age is measured from the creation of the CronJob. */
 function overdueBackup(spec: EtcdSpec, backup: BackupSpec): Alert {
   const selector = `{namespace="${spec.namespace}",cronjob="${spec.name}"}`;
   const last = `(kube_cronjob_status_last_successful_time${selector} or kube_cronjob_created${selector})`;
   return alertOf(spec, "etcdBackupOverdue", "warning", {
     expr: `time() - ${last} > ${oldestBackupSeconds(backup)}`,
     for: "10m",
-    summary: "The snapshots of the cluster fail, or are not taken.",
+    summary: "Snapshots are failing or not being taken.",
     description:
       "The last good snapshot is {{ $value | humanizeDuration }} old. `kubectl get jobs` and the logs of their pods show why.",
   });
 }
 
-/** The date is that of the last update or refresh. The warning comes as early as that of a preview. */
+/** The date comes from the last update or refresh. The alert warns as early as a preview does. */
 function dueUpdate(spec: EtcdSpec, trustHoldsUntil: string): Alert[] {
   const alert = (severity: string, days: number) =>
     alertOf(spec, "etcdUpdateDue", severity, {
       expr: `vector(${trustHoldsUntil}) - time() < ${days * DAY}`,
       for: "10m",
-      summary: "The cluster needs an update, or its members and clients stop trusting each other.",
+      summary: "The cluster needs an update, or its members and clients will stop trusting each other.",
       description:
-        "The trust ends in {{ $value | humanizeDuration }}. Run `pulumi up --refresh` before that; its preview says why.",
+        "Trust expires in {{ $value | humanizeDuration }}. Run `pulumi up --refresh` before then; its preview says why.",
     });
   return [alert("warning", 14), alert("critical", 3)];
 }

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import type { MemberSpec, MemberTemplate, MemberTls, Stage, WorkloadOptions } from "./types";
 
-/** Pod template: what the member speaks on the peer plane (`plain`, `bridge`, `tls`). */
+/** Pod template: the member's stage on the peer plane (`plain`, `bridge`, `tls`). */
 export const PEER_STAGE = "pulumi-etcd/peer-stage";
-/** Pod template: what the member speaks on the client plane. */
+/** Pod template: the member's stage on the client plane. */
 export const CLIENT_STAGE = "pulumi-etcd/client-stage";
 /** Pod template: revision of the trust bundle that the member read when it started. */
 export const TRUST_REVISION = "pulumi-etcd/trust-revision";
@@ -11,18 +11,18 @@ export const TRUST_REVISION = "pulumi-etcd/trust-revision";
 const ALLOWED_NAMES = "pulumi-etcd/allowed-names";
 /** Pod template: a new value restarts the members without any other change. */
 export const RESTART_TOKEN = "pulumi-etcd/restart-token";
-/** Pod template: hash of the rest of the template. It shows from which template a pod was created. */
+/** Pod template: hash of the rest of the template. It identifies the template that a pod was created from. */
 export const TEMPLATE_HASH = "pulumi-etcd/template-hash";
 /** Job that takes a snapshot before an update: identifies the update. */
 export const SNAPSHOT_FOR = "pulumi-etcd/snapshot-for";
-/** Stands for the template hash of a member on a host that somebody else has set up. */
+/** Placeholder template hash for a host member that was not installed by pulumi-etcd. */
 export const FOREIGN_TEMPLATE = "foreign";
 /** Workload: its TLS settings as JSON, which a later removal of TLS needs. It has names only, no secrets. */
 export const TLS_SETTINGS = "pulumi-etcd/tls";
 /** Workload: the stack that owns the cluster. */
 export const OWNER = "pulumi-etcd/owner";
 
-/** Owner of members on hosts that somebody else has set up. */
+/** Owner of host members that were not installed by pulumi-etcd. */
 export const NO_OWNER = "nobody";
 
 /** The text of the owner annotation. */
@@ -61,7 +61,7 @@ export function allowedNames({ tls }: MemberSpec, { client }: Stage): string[] |
   return client === "plain" ? undefined : tls?.client?.allowedNames;
 }
 
-/** The same, from the annotations of a pod or template. */
+/** `tls.client.allowedNames`, from the annotations of a pod or template. */
 export function allowedNamesOf(annotations: Record<string, string>): string[] | undefined {
   const text = annotations[ALLOWED_NAMES];
   return text === undefined ? undefined : (JSON.parse(text) as string[]);

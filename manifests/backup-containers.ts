@@ -11,16 +11,16 @@ import { backupMounts } from "./volumes";
 /** The kubelet replaces the variable. Only a verified snapshot gets a name that ends in `.db`. */
 const UNVERIFIED = `${SNAPSHOTS_PATH}/$(POD_NAME).unverified`;
 
-/** A NetworkPolicy may admit a new pod 30 s late, and by then gRPC pauses for about 17 s between two attempts. */
+/** A NetworkPolicy may admit a new pod 30 s late, and by then gRPC backs off for about 17 s between attempts. */
 const PATIENCE = ["--command-timeout=60s", "--dial-timeout=60s"];
 
 /** Keys of a user's Secret. */
 export type PasswordKey = "password" | "formerPassword";
 
-/** Where the snapshot comes from: the URL of a member, or of the Service for clients. */
+/** Where the snapshot comes from: the URL of a member or of the client Service. */
 export interface BackupSource {
   url: string;
-  /** The key of the user's Secret with the password that etcd has. Default: `password`. */
+  /** The key of the user's Secret that holds etcd's current password. Default: `password`. */
   passwordKey?: PasswordKey;
   /** A file name that retention never deletes. Default: an ordinary name. */
   keptAs?: string | undefined;
@@ -28,7 +28,7 @@ export interface BackupSource {
 
 /**
  * The steps of a snapshot, one container each, because etcd's image has no shell. A step that fails ends the pod, so that old
- * snapshots are deleted only after a new one was verified.
+ * snapshots are deleted only after a new one is verified.
  */
 export function backupContainers(
   spec: MemberSpec,
@@ -46,7 +46,7 @@ export function backupContainers(
   return {
     initContainers: [
       ...(volume ? [shellContainer(spec, backup, "clean", cleanScript(spec, DEADLINE_SECONDS))] : []),
-      // If no member answers, `snapshot save` would wait until the pod's deadline.
+      // If no member responds, `snapshot save` would wait until the pod's deadline.
       etcdctl("connect", "endpoint", "status", ...PATIENCE),
       etcdctl("save", "snapshot", "save", UNVERIFIED),
       verification(spec, UNVERIFIED),

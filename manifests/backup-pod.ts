@@ -9,10 +9,10 @@ import { CONTAINER_SECURITY, podSecurity } from "./security";
 import type { MemberSpec } from "./types";
 import { backupMounts } from "./volumes";
 
-/** A snapshot that takes longer has failed, such as one whose volume cannot be mounted. It would block the next one. */
+/** Fails a stuck snapshot, such as one whose volume cannot be mounted, so that it does not block the next one. */
 export const DEADLINE_SECONDS = 3600;
 
-/** How long a Job stays after its end, with its logs. A restore that continues within this time finds what it has written. */
+/** How long a finished Job and its logs are kept. A restore that resumes within this time finds the Job's output. */
 export const KEPT_SECONDS = 6 * 3600;
 
 export interface PodParts
@@ -75,14 +75,14 @@ export function backupContainer(
   };
 }
 
-/** Kubernetes refuses a request above its limit. */
+/** Kubernetes rejects a request above its limit. */
 function usualRequests(limits: Record<string, string> = {}): Record<string, string> {
   const atMost = (usual: string, limit = usual): string =>
     quantityValue(limit)! < quantityValue(usual)! ? limit : usual;
   return { cpu: atMost("50m", limits.cpu), memory: atMost("64Mi", limits.memory) };
 }
 
-/** A container that runs a script in the folder with the snapshots. */
+/** A container that runs a script in the snapshot directory. */
 export function shellContainer(
   spec: MemberSpec,
   place: Pick<BackupSpec, "image" | "s3" | "remote">,

@@ -3,7 +3,7 @@ import { type Rclone, rcloneOf } from "./rclone";
 import { namingLines, retentionLines, type SnapshotStore } from "./snapshot-retention";
 import type { MemberSpec } from "./types";
 
-/** Files of pods that were killed would fill the volume. No pod runs longer than the deadline. */
+/** Files left by killed pods would fill the volume. No pod runs longer than the deadline. */
 export function cleanScript({ name }: MemberSpec, deadlineSeconds: number): string {
   const minutes = deadlineSeconds / 60;
   return `find . -maxdepth 1 -name '${name}-*.unverified*' -mmin +${minutes} -exec rm -f {} +`;
@@ -18,8 +18,8 @@ export const CHECKSUM = [
 ];
 
 /**
- * Stores a snapshot whose checksum is right, and deletes old ones. `name`: a name outside of retention; then nothing is
- * deleted.
+ * Stores a snapshot if its checksum matches, and deletes old snapshots. With `name`, the snapshot is exempt from
+ * retention and nothing is deleted.
  */
 export function keepScript(spec: MemberSpec, backup: BackupSpec, name?: string): string {
   const { retention } = backup;
@@ -55,7 +55,7 @@ function inStorage({ folder, file }: Rclone): SnapshotStore {
   };
 }
 
-/** A NetworkPolicy may admit a new pod 30 s late. Every failure is tried again, so wrong credentials take as long to show. */
+/** A NetworkPolicy may admit a new pod 30 s late. Every failure is retried, so wrong credentials take as long to surface. */
 function patiently(command: string): string[] {
   return [
     "last=$(($(date +%s) + 30))",
@@ -63,14 +63,14 @@ function patiently(command: string): string[] {
   ];
 }
 
-/** Brings a snapshot into the folder, or says which there are. */
+/** Fetches a snapshot into the working directory, or lists the available snapshots if it is missing. */
 export function fetchScript(place: SnapshotPlace, snapshot: string): string {
   const newest = "sort -r | head -n 20 | tr '\\n' ' '";
   const demand = (list: string) =>
     `[ -e ./${snapshot} ] || { echo "there is no snapshot ${snapshot}. The newest ones: $(${list} | ${newest})"; exit 1; }`;
   const rclone = rcloneOf(place);
   if (!rclone) return demand(`ls | grep '[.]db$'`);
-  // rclone takes a file that does not exist for a folder: an empty one in a bucket, else a missing one (exit code 3).
+  // rclone treats a missing file as a directory: empty in a bucket, and missing elsewhere (exit code 3).
   const copy = `rclone copyto "${rclone.file(snapshot)}" ./${snapshot}${place.remote ? " || [ $? = 3 ]" : ""}`;
   return [...rclone.setup, ...patiently(copy), demand(`rclone lsf ${rclone.folder} --files-only`)].join("\n");
 }

@@ -23,8 +23,8 @@ export function oldestBackupSeconds({ schedule }: BackupSpec): number {
 }
 
 /**
- * Takes snapshots by a schedule. It has the name of the cluster: a name that is longer by a suffix would exceed the limit of
- * CronJobs, which is that of the cluster's name.
+ * Takes scheduled snapshots. It has the cluster's name without a suffix, because CronJob names have the same length
+ * limit as cluster names.
  */
 export class BackupCronJob extends ApiObject {
   constructor(scope: Construct, id: string, spec: EtcdSpec, backup: BackupSpec) {
@@ -36,7 +36,7 @@ export class BackupCronJob extends ApiObject {
         schedule: backup.schedule,
         timeZone: "UTC",
         concurrencyPolicy: "Forbid",
-        // The Service leads to one member that is ready. etcd refuses a snapshot of several.
+        // The Service routes to one ready member. etcdctl refuses to take a snapshot from several endpoints.
         jobTemplate: {
           metadata: { labels: labels(spec, "backup") },
           spec: jobSpec(spec, backup, { url: serviceUrl(spec) }),
@@ -52,7 +52,7 @@ export interface SingleBackup extends BackupSource {
   update: string;
 }
 
-/** Takes one snapshot, before an update. `spec`: has the TLS settings with which the members run. */
+/** Takes one snapshot, before an update. `spec` has the TLS settings of the running members. */
 export class BackupJob extends ApiObject {
   constructor(scope: Construct, id: string, spec: MemberSpec, backup: BackupSpec, { update, ...source }: SingleBackup) {
     super(scope, id, {
@@ -85,7 +85,7 @@ export class BackupClaim extends ApiObject {
         name: backupClaimName(spec),
         namespace: spec.namespace,
         labels: labels(spec, "backup"),
-        // Some volumes are created only for the first pod that mounts them.
+        // Some volumes are provisioned only when the first pod mounts them.
         annotations: FOR_PULUMI,
       },
       spec: {

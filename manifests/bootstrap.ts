@@ -22,7 +22,7 @@ export function openBootstrap(spec: MemberSpec, peer: PlaneStage): Bootstrap {
 /**
  * Once the cluster exists: a member without data exits immediately. With `existing` etcd would ask the other members
  * for the membership and rejoin under its old ID with an empty log, which can lose acknowledged writes. So the URLs
- * lead to ports on which nothing listens.
+ * point to ports that nothing listens on.
  */
 export function closedBootstrap(spec: MemberSpec): Bootstrap {
   return {
@@ -32,9 +32,9 @@ export function closedBootstrap(spec: MemberSpec): Bootstrap {
 }
 
 /**
- * While a member is being added: only that member may join. etcd compares the URLs in this list with the present
- * members, but a member looks for its own name in it. So the others are listed under their IDs: one of them that has
- * lost its data finds no name and exits.
+ * While a member is being added: only that member may join. etcd compares the URLs in this list with the current
+ * members, but a member looks itself up by name. So the other members are listed under their IDs: if one of them has
+ * lost its data, it does not find its name and exits.
  */
 export function joiningBootstrap(
   spec: MemberSpec,
@@ -50,7 +50,7 @@ export function joiningBootstrap(
 }
 
 /**
- * Whether a member belonged to the cluster when these settings were closed. A new member is among them only after its
+ * Whether a member belonged to the cluster when these settings were closed. A new member is listed only after its
  * promotion.
  */
 export function settlesMember(spec: MemberSpec, bootstrap: Partial<Bootstrap> | undefined, ordinal: number): boolean {
@@ -58,7 +58,7 @@ export function settlesMember(spec: MemberSpec, bootstrap: Partial<Bootstrap> | 
   return entries.includes(`${memberName(spec, ordinal)}=${closedUrl(ordinal)}`);
 }
 
-/** Whether these settings know a member as one that has joined before, and so keep it out if it has no data. */
+/** Whether these settings record that a member has joined before, and so keep it out if it has no data. */
 export function shutsOut(spec: MemberSpec, bootstrap: Partial<Bootstrap> | undefined, ordinal: number): boolean {
   const own = (["http", "https"] as const).map((scheme) => peerUrl(spec, ordinal, scheme));
   const entries = (bootstrap?.ETCD_INITIAL_CLUSTER ?? "").split(",").map((entry) => entry.split("="));
@@ -82,7 +82,7 @@ function list(spec: MemberSpec, url: (ordinal: number) => string): string {
   return ordinals.map((i) => `${memberName(spec, i)}=${url(i)}`).join(",");
 }
 
-/** A ConfigMap and not part of the pod template, because a change of it must not restart the members. */
+/** A ConfigMap rather than part of the pod template, because changing it must not restart the members. */
 export class BootstrapMap extends ApiObject {
   constructor(scope: Construct, id: string, spec: MemberSpec, data: Bootstrap) {
     const metadata = { name: bootstrapName(spec), namespace: spec.namespace, labels: labels(spec, "bootstrap") };

@@ -53,7 +53,7 @@ function certificateSpec(spec: EtcdSpec, certificate: LeafSpec): Fields {
     uris: unlessEmpty(certificate.uris),
     emailAddresses: unlessEmpty(certificate.emailAddresses),
     privateKey: certificate.privateKey,
-    // The config has checked them.
+    // Validated by the config schema.
     usages: certificate.usages as Fields["usages"],
   };
 }

@@ -5,8 +5,8 @@ import type { KubeObject } from "./types";
 type Fields = Record<string, unknown>;
 
 /**
- * Where a kind has the metadata of the objects that controllers make from it. The workload renders its templates itself, because
- * one is hashed and the other is immutable.
+ * Paths of the template metadata in each kind. The workload renders its own templates, because the pod template is
+ * hashed and the volume claim template is immutable.
  */
 const TEMPLATES: Record<string, string[]> = {
   Job: ["spec.template.metadata"],
@@ -14,7 +14,7 @@ const TEMPLATES: Record<string, string[]> = {
   Certificate: ["spec.secretTemplate"],
 };
 
-/** Adds labels and annotations to an object and its templates. Those that it has already take precedence. */
+/** Adds labels and annotations to an object and its templates. Existing values take precedence. */
 export function withCommonMetadata<T extends KubeObject>(object: T, common: AddedMetadata | undefined): T {
   if (!common) return object;
   const add = (fields: Fields | undefined, [key, ...rest]: string[]): Fields =>
@@ -25,15 +25,15 @@ export function withCommonMetadata<T extends KubeObject>(object: T, common: Adde
   return paths.reduce<Fields>((fields, path) => add(fields, path.split(".")), object) as T;
 }
 
-/** Claim template: what the config has added to it, as JSON. That tells it from the additions of admission. */
+/** Volume claim template: the metadata from the config, as JSON, to tell it apart from what admission adds. */
 const RECORD = "pulumi-etcd/common-metadata";
 
-/** The additions to a claim template, with their record. */
+/** The metadata added to a volume claim template, plus the annotation that records it. */
 export function withRecord(added: AddedMetadata): AddedMetadata | undefined {
   return mergedMetadata(added) && mergedMetadata(added, { annotations: { [RECORD]: JSON.stringify(sorted(added)) } });
 }
 
-/** What the config had added to the claim template when this workload was rendered. */
+/** The metadata that the config added to the volume claim template when this workload was rendered. */
 export function recordedClaimMetadata({ spec }: KubeObject): AddedMetadata {
   const { volumeClaimTemplates } = (spec ?? {}) as { volumeClaimTemplates?: { metadata?: AddedMetadata }[] };
   return JSON.parse(volumeClaimTemplates?.[0]?.metadata?.annotations?.[RECORD] ?? "{}") as AddedMetadata;

@@ -1,4 +1,4 @@
-// The entry point `pulumi-etcd/manifests`, which released programs import. It gets no further names.
+// The `pulumi-etcd/manifests` entry point, which existing programs import. Do not add exports.
 
 export {
   annotationsIn,

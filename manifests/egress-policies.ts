@@ -6,10 +6,10 @@ import { backupSelector, labels, memberSelector } from "./labels";
 
 type Rule = networking.v1.NetworkPolicyEgressRule;
 
-/** Policies see the port of the DNS pods, not that of their Service. On OpenShift, that is 5353. */
+/** Policies see the port of the DNS pods, not the Service port. On OpenShift, that is 5353. */
 export const DNS_PORTS = [53, 5353];
 
-/** Lets members and Jobs connect to what they need in a namespace that denies it. Elsewhere, it limits them to that. */
+/** Allows the egress that members and Jobs need in a default-deny namespace. Elsewhere, it blocks all other egress. */
 export function addEgressPolicies(scope: Construct, spec: EtcdSpec, { dns, storage }: EgressSpec): void {
   const ports = DNS_PORTS.flatMap((port) => ["UDP", "TCP"].map((protocol) => ({ port, protocol })));
   const toDns = allow(dns, { ports });
@@ -34,7 +34,7 @@ export function addEgressPolicies(scope: Construct, spec: EtcdSpec, { dns, stora
   add("jobs-egress", "backup", [...toDns, toMembers(CLIENT_PORT), ...toStorage]);
 }
 
-/** Without a list, every destination. In Kubernetes an empty one would mean the same, so it gets no rule. */
+/** No list allows any destination. Kubernetes treats an empty list the same way, so an empty list gets no rule. */
 function allow(to: EgressSpec["dns"], rule: Rule): Rule[] {
   return to?.length === 0 ? [] : [{ ...(to && { to }), ...rule }];
 }

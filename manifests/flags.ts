@@ -23,7 +23,7 @@ export function flags(spec: MemberSpec, stage: Stage, place: MemberPlace): strin
     `--listen-metrics-urls=${metricsUrls(spec, stage, place).join(",")}`,
     ...peerUrlFlags(place, stage.peer),
     ...clientUrlFlags(place, stage.client, spec.settings?.httpPort),
-    // Members of two clusters refuse each other if they meet by mistake, such as after an address was reused.
+    // Members of different clusters reject each other if they connect by mistake, such as after an address was reused.
     `--initial-cluster-token=${spec.namespace}/${spec.name}`,
     ...sortedFlags(chosenFlags(spec)),
     ...peerTlsFlags(place, stage.peer),
@@ -33,7 +33,7 @@ export function flags(spec: MemberSpec, stage: Stage, place: MemberPlace): strin
   ];
 }
 
-/** One URL has no TLS on every stage, because the kubelet's probes have no certificate. */
+/** One URL is plaintext on every stage, because the kubelet's probes have no certificate. */
 function metricsUrls(spec: MemberSpec, stage: Stage, { listen: { metrics } }: MemberPlace): string[] {
   const plain = `http://${metrics}:${METRICS_PORT}`;
   return servesMetricsOverTls(spec, stage) ? [plain, `https://${metrics}:${METRICS_TLS_PORT}`] : [plain];
@@ -45,7 +45,7 @@ export function servesMetricsOverTls({ monitoring }: Pick<MemberSpec, "monitorin
 }
 
 /**
- * A peer port can serve http or https, not both. A member on the stage `bridge` serves http, so that members without
+ * A peer port can serve http or https, not both. A member on the `bridge` stage serves http, so that members without
  * TLS can reach it, and has the certificates to dial members that serve https.
  */
 function peerUrlFlags({ listen, host }: MemberPlace, stage: PlaneStage): string[] {
@@ -61,8 +61,9 @@ function peerTlsFlags(place: MemberPlace, stage: PlaneStage): string[] {
 }
 
 /**
- * On the stage `bridge` the client port serves both schemes. etcd demands that https is listed first. A port that serves only gRPC
- * cannot have both, so on that stage the port for HTTP is a second client port, and its clients keep their address.
+ * On the `bridge` stage the client port serves both schemes, and etcd requires https to be listed first. A gRPC-only
+ * port cannot serve both, so on that stage the HTTP port becomes a second client port, and its clients keep their
+ * address.
  */
 function clientUrlFlags({ listen, host }: MemberPlace, stage: PlaneStage, httpPort: number | undefined): string[] {
   const schemes = { plain: ["http"], bridge: ["https", "http"], tls: ["https"] }[stage];
@@ -97,7 +98,7 @@ function leafFlags(plane: Plane, path: string): string[] {
   return [`--${plane}cert-file=${path}/tls.crt`, `--${plane}key-file=${path}/tls.key`];
 }
 
-/** etcd demands client certificates as soon as a CA file is set. The second flag makes their common name the user. */
+/** etcd requires client certificates as soon as a CA file is set. The second flag makes their common name the user. */
 function trustFlags(plane: Plane, { trustFile }: MemberPlace, namesUser = true): string[] {
   return [`--${plane}trusted-ca-file=${trustFile}`, ...(namesUser ? [`--${plane}client-cert-auth=true`] : [])];
 }
@@ -113,8 +114,8 @@ function protocolFlags({ tls }: MemberSpec, stage: Stage): string[] {
 }
 
 /**
- * Host names, because etcd has no flag for the common names of clients, and because a member's name has its namespace: the
- * common name of the peer certificate is the same in every cluster of that name.
+ * Matches on host names: etcd has no flag for client common names, and a member's host name includes its namespace,
+ * while the peer certificate's common name is the same in all clusters with the same name.
  */
 function admissionFlags(spec: MemberSpec, stage: Stage): string[] {
   const listed = allowedNames(spec, stage);

@@ -2,8 +2,8 @@ import { certificateOf, type EtcdSpec, heldSecretName } from "../config";
 import type { MemberTls } from "./types";
 
 /*
- * Until clients trust a new CA, members serve a copy of their old server certificate. No source of certificates writes to that
- * Secret, so neither Pulumi nor a renewal by cert-manager can bring the new certificate too early.
+ * Until clients trust a new CA, members serve a copy of their old server certificate. No certificate source writes to that
+ * Secret, so neither Pulumi nor a renewal by cert-manager can deliver the new certificate too early.
  */
 
 export function withHeldServer<Tls extends MemberTls>(cluster: Pick<EtcdSpec, "name">, tls: Tls): Tls {

@@ -82,7 +82,7 @@ export function renderServices(spec: EtcdSpec): KubeObject[] {
   });
 }
 
-/** The members' own Services, in the order of the members; none unless the config asks for them. */
+/** The per-member Services, in member order; none unless the config asks for them. */
 export function renderMemberServices(spec: EtcdSpec): KubeObject[] {
   const ordinals = Array.from({ length: spec.service?.perMember ? spec.replicas : 0 }, (_, ordinal) => ordinal);
   return synthesize(spec, (scope) => {
@@ -90,7 +90,7 @@ export function renderMemberServices(spec: EtcdSpec): KubeObject[] {
   });
 }
 
-/** The same for the Services of `service.stablePeers`. */
+/** The peer Services, in member order; none without `service.stablePeers`. */
 export function renderPeerServices(spec: EtcdSpec): KubeObject[] {
   if (!spec.service?.stablePeers) return [];
   return synthesize(spec, (scope) => {
@@ -120,7 +120,7 @@ export function renderMonitoring(spec: EtcdSpec, trustHoldsUntil?: string): Kube
   });
 }
 
-/** The PersistentVolumeClaim for snapshots; none if the config has no `backup`, or names an existing claim. */
+/** The PersistentVolumeClaim for snapshots; none if the config has no `backup`, or names an existing PVC. */
 export function renderBackupClaim(spec: EtcdSpec): KubeObject[] {
   const { volume } = spec.backup ?? {};
   return synthesize(spec, (scope) => {
@@ -141,12 +141,12 @@ export function renderBackupJob(spec: MemberSpec, backup: BackupSpec, options: S
   return synthesizeOne(spec, (scope) => new BackupJob(scope, "backup-job", spec, backup, options));
 }
 
-/** The pods and claims with which people restore a snapshot without Pulumi. */
+/** The pods and PVCs for restoring a snapshot without Pulumi. */
 export function renderRestoreByHand(spec: EtcdSpec, task: RestoreByHand): KubeObject[] {
   return synthesize(spec, (scope) => addRestoreByHand(scope, spec, task));
 }
 
-/** The Job that restores data beside the members, and runs an etcd on it. */
+/** The Job that restores data alongside the members, and runs a trial etcd on it. */
 export function renderTrialJob(spec: MemberSpec, task: TrialTask): KubeObject {
   return synthesizeOne(spec, (scope) => new RestoreJob(scope, "trial-job", spec, task.id, trialPod(spec, task)));
 }
@@ -168,12 +168,12 @@ export function renderCertificate(spec: EtcdSpec, certificate: LeafSpec): KubeOb
   return synthesizeOne(spec, (scope) => new MemberCertificate(scope, certificate.alias, spec, certificate));
 }
 
-/** The objects of an issuer that the program creates, each after the one that it needs; none without an issuer. */
+/** The objects of an issuer that the program creates, in dependency order; none without an issuer. */
 export function renderIssuer(issuer: IssuerSpec | undefined): KubeObject[] {
   return issuer ? synthesize(issuer, (scope) => new CaIssuer(scope, "issuer", issuer)) : [];
 }
 
-/** The same with the annotation of their owner. A cluster's own issuer has none. */
+/** The issuer's objects with the owner annotation. A cluster's own issuer has none. */
 export function renderOwnedIssuer(issuer: IssuerSpec, stack: string | undefined): KubeObject[] {
   return renderIssuer(issuer).map(({ metadata, ...object }) => ({
     ...object,
@@ -198,7 +198,7 @@ export function renderBootstrap(spec: MemberSpec, data: Bootstrap): KubeObject {
 /**
  * The workload with its members on a stage: a StatefulSet, a PetSet, or the systemd services of hosts.
  *
- * On a stage with TLS the spec must have TLS settings. To remove TLS, render the former spec first.
+ * On a stage with TLS the spec must have TLS settings. To remove TLS, render the previous spec first.
  */
 export function renderWorkload(spec: MemberSpec, template: MemberTemplate, options: WorkloadOptions = {}): KubeObject {
   if (spec.hosts) return renderHostSet(spec, template, options);

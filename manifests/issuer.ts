@@ -6,7 +6,7 @@ import { FOR_PULUMI } from "./annotations";
 import { CERT_MANAGER, reference, subjectField } from "./certificate";
 import { labels } from "./labels";
 
-/** A CA issuer of cert-manager, the Certificate of its CA, and unless another issuer signs that, a self-signed Issuer. */
+/** A cert-manager CA issuer, its CA Certificate, and a self-signed Issuer unless another issuer signs the CA. */
 export class CaIssuer extends Construct {
   constructor(scope: Construct, id: string, issuer: IssuerSpec) {
     super(scope, id);
@@ -32,7 +32,7 @@ export class CaIssuer extends Construct {
         secretName: name,
         secretTemplate: { labels: common.labels },
         duration: issuer.duration,
-        // Members that trust the CA go on accepting its certificates after a renewal only if its key stays.
+        // Members that trust the CA keep accepting its certificates after a renewal only if its key is unchanged.
         privateKey: { ...issuer.privateKey, rotationPolicy: "Never" },
         issuerRef: issuerRef ? reference(issuerRef) : { kind: "Issuer", name: root },
       } satisfies ICertificate["spec"],

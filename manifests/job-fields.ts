@@ -1,4 +1,4 @@
-/** These are about a member's size, readiness, name or sidecars. On a Job, they would waste room or keep it from finishing. */
+/** Fields for a member's size, readiness, name or sidecars. They would make a Job waste resources or never finish. */
 const ONLY_FOR_MEMBERS = [
   "evictionResponders",
   "hostIPC",
@@ -11,7 +11,7 @@ const ONLY_FOR_MEMBERS = [
   "shareProcessNamespace",
 ];
 
-/** The fields of a member's pod spec that Jobs share. Unknown ones are among them, because a policy may demand them of all pods. */
+/** The fields of a member's pod spec that Jobs share. Includes unknown fields, which a policy may require on all pods. */
 export function sharedWithJobs<T extends object>(fields: T): Partial<T> {
   return Object.fromEntries(Object.entries(fields).filter(([name]) => !ONLY_FOR_MEMBERS.includes(name))) as Partial<T>;
 }

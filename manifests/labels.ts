@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../config";
 
-/** What an object is for. A seed is a temporary Secret that stands in for a certificate which is not issued yet. */
+/** What an object is for. A seed is a temporary Secret that is a placeholder until a certificate is issued. */
 export type Component =
   | "member"
   | "namespace"

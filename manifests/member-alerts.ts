@@ -2,13 +2,13 @@ import { chosenFlags, type EtcdSpec } from "../config";
 import { type Alert, alertOf } from "./alert";
 import { jobOf } from "./pod-monitor";
 
-/** Holds three scrapes of one a minute. Alerts on rates wait for longer, so that one burst does not fire them. */
+/** Covers three scrapes at one per minute. Rate alerts wait longer than this, so that one burst does not fire them. */
 const WINDOW = "3m";
 
-/** The share of operations that may be slow. */
+/** The fraction of operations that may be slow. */
 const SLOW_SHARE = 0.05;
 
-/** etcd answers a client's own mistakes, such as a missing permission or a compacted revision, with other codes. */
+/** etcd reports client errors, such as a missing permission or a compacted revision, with other codes. */
 const SERVER_ERRORS = "DataLoss|DeadlineExceeded|Internal|ResourceExhausted|Unavailable|Unknown";
 
 const DEFAULT_HEARTBEAT_MS = 100;
@@ -38,15 +38,15 @@ function connections(spec: EtcdSpec): Alert[] {
     alertOf(spec, "etcdMembersDown", "warning", {
       expr: `min without (instance, pod) (${reached}) < ${replicas}`,
       for: "10m",
-      summary: "A member is stopped, or cut off from another one.",
-      description: `Not all ${replicas} members run and are connected to each other. Restart no other member now.`,
+      summary: "A member is stopped, or cut off from another member.",
+      description: `Not all ${replicas} members are running and connected to each other. Do not restart any other member.`,
     }),
     alertOf(spec, "etcdInsufficientMembers", "critical", {
       // A leader proves a quorum, also while `replicas` is being changed.
       expr: `max without (instance, pod) (${reached}) < ${quorum} unless on (job) ${series(spec, "etcd_server_has_leader")} > 0`,
       for: "2m",
-      summary: "The cluster has lost its quorum.",
-      description: `Writes need ${quorum} connected members, and the largest group has {{ $value }}. Delete no volume.`,
+      summary: "The cluster has lost quorum.",
+      description: `Writes need ${quorum} connected members, and the largest group has {{ $value }}. Do not delete any volumes.`,
     }),
     alertOf(spec, "etcdMemberCommunicationSlow", "warning", {
       expr: `${trips("sum")} / ${trips("count")} > ${heartbeatMs / 1000}`,
@@ -63,15 +63,15 @@ function leadership(spec: EtcdSpec): Alert[] {
     alertOf(spec, "etcdNoLeader", "critical", {
       expr: `${series(spec, "etcd_server_has_leader")} == 0`,
       for: "1m",
-      summary: "A member runs, but cannot serve.",
-      description: `${POD} follows no leader, so its clients can neither write nor read current data.`,
+      summary: "A member is running but cannot serve requests.",
+      description: `${POD} has no leader, so its clients can neither write nor read current data.`,
     }),
     alertOf(spec, "etcdHighNumberOfLeaderChanges", "warning", {
-      // `increase` would add up the planned handovers of several rolling restarts. This starts again with the member.
+      // `increase` would add up the planned handovers of several rolling restarts. This resets when the member restarts.
       expr: `max without (instance, pod) (${seen} - min_over_time(${seen}[30m])) > 4`,
       for: "2m",
-      summary: "No member stays the leader for long.",
-      description: "The last half hour had {{ $value }} new leaders. Writes pause during each election.",
+      summary: "The leader is changing frequently.",
+      description: "The leader changed {{ $value }} times in the last 30 minutes. Writes pause during each election.",
     }),
   ];
 }
@@ -85,7 +85,7 @@ function requests(spec: EtcdSpec): Alert[] {
     alertOf(spec, "etcdHighNumberOfFailedGRPCRequests", severity, {
       expr: `${answers(`grpc_code=~"${SERVER_ERRORS}"`)} / ${answers()} > ${share}`,
       for: duration,
-      summary: "Clients get errors that are not their fault.",
+      summary: "Requests are failing with server errors.",
       description: `${POD} answers ${PERCENT} of its ${METHOD} calls with a server error.`,
     });
   // Maintenance and password checks are slow by design.
@@ -97,14 +97,14 @@ function requests(spec: EtcdSpec): Alert[] {
     alertOf(spec, "etcdGRPCRequestsSlow", "critical", {
       expr: tooSlow(spec, "grpc_server_handling_seconds", "0.25", quick),
       for: "10m",
-      summary: "Clients wait long for reads or writes.",
-      description: `${POD} needs more than 250ms for ${PERCENT} of its ${METHOD} calls.`,
+      summary: "Reads or writes are slow.",
+      description: `${POD} takes more than 250ms for ${PERCENT} of its ${METHOD} calls.`,
     }),
     alertOf(spec, "etcdHighNumberOfFailedProposals", "warning", {
       expr: `${lost} / (${lost} + ${rate(spec, "etcd_server_proposals_committed_total")}) > 0.01`,
       for: "10m",
       summary: "Writes are dropped, or time out before the members agree on them.",
-      description: `${POD} gives up on ${PERCENT} of the cluster's writes.`,
+      description: `${POD} reports failed proposals for ${PERCENT} of the cluster's writes.`,
     }),
   ];
 }
@@ -114,8 +114,8 @@ function disk(spec: EtcdSpec): Alert[] {
     alertOf(spec, "etcdHighFsyncDurations", severity, {
       expr: tooSlow(spec, "etcd_disk_wal_fsync_duration_seconds", bucket),
       for: duration,
-      summary: "A member's volume holds up its write-ahead log.",
-      description: `${POD} waits more than ${bucket}s for ${PERCENT} of the flushes of its log.`,
+      summary: "A member's WAL fsyncs are slow.",
+      description: `${POD} takes more than ${bucket}s for ${PERCENT} of its WAL fsyncs.`,
     });
   return [
     // The first buckets above etcd's default heartbeat interval and election timeout.
@@ -124,8 +124,8 @@ function disk(spec: EtcdSpec): Alert[] {
     alertOf(spec, "etcdHighCommitDurations", "warning", {
       expr: tooSlow(spec, "etcd_disk_backend_commit_duration_seconds", "0.256"),
       for: "15m",
-      summary: "A member's volume holds up its database file.",
-      description: `${POD} waits more than 0.256s for ${PERCENT} of the batches that it writes to its database.`,
+      summary: "A member's backend commits are slow.",
+      description: `${POD} takes more than 0.256s for ${PERCENT} of its backend commits.`,
     }),
   ];
 }
@@ -139,20 +139,20 @@ function space(spec: EtcdSpec): Alert[] {
       expr: `${file} / ${quota} > 0.9`,
       for: "5m",
       summary: "The database is almost full.",
-      description: `${POD} has filled ${PERCENT} of settings.quota. One full member stops the writes of all.`,
+      description: `${POD} has filled ${PERCENT} of settings.quota. One full member blocks writes for the whole cluster.`,
     }),
     alertOf(spec, "etcdExcessiveDatabaseGrowth", "warning", {
-      // A finished import shapes the trend for an hour, so the file must still be growing.
+      // A finished import skews the trend for an hour, so the file must still be growing.
       expr: `clamp_min(${quota} - ${file}, 0) / (deriv(${file}[1h]) > 0) < 6 * 3600 and delta(${file}[15m]) > 0`,
       for: "20m",
       summary: "The database will be full within hours.",
-      description: `At the pace of the last hour, ${POD} reaches settings.quota in {{ $value | humanizeDuration }}.`,
+      description: `At the last hour's rate, ${POD} will reach settings.quota in {{ $value | humanizeDuration }}.`,
     }),
     alertOf(spec, "etcdDatabaseHighFragmentationRatio", "warning", {
       expr: `(${file} - ${used}) / ${quota} > 0.25`,
       // Pages that an hourly compaction frees are filled again by then.
       for: "2h",
-      summary: "A defragmentation would free much of the quota.",
+      summary: "Defragmentation would free much of the quota.",
       description: `Empty pages in the database file of ${POD} take ${PERCENT} of settings.quota.`,
     }),
   ];
@@ -166,12 +166,12 @@ function corruption(spec: EtcdSpec): Alert[] {
       for: "1m",
       summary: "The members have different data.",
       description:
-        "etcd has raised the alarm CORRUPT, and refuses reads and writes. Delete no volume before you know which member differs.",
+        "etcd has raised the CORRUPT alarm, and rejects reads and writes. Do not delete any volumes until you know which member differs.",
     }),
   ];
 }
 
-/** `bucket` is a bound of the histogram, and no whole number: Prometheus 2 and 3 spell those differently. */
+/** `bucket` is a histogram bound. It must not be an integer, which Prometheus 2 and 3 format differently. */
 function tooSlow(spec: EtcdSpec, histogram: string, bucket: string, ...matchers: string[]): string {
   const inTime = rate(spec, `${histogram}_bucket`, ...matchers, `le="${bucket}"`);
   return `1 - ${inTime} / ignoring (le, grpc_type) ${rate(spec, `${histogram}_count`, ...matchers)} > ${SLOW_SHARE}`;

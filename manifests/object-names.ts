@@ -3,12 +3,12 @@ interface Named {
   metadata: { name: string; namespace?: string | undefined };
 }
 
-/** Tells an object from the others of its component. */
+/** Identifies an object within its component. */
 export function objectKey({ kind, metadata }: Named): string {
   return `${kind} ${metadata.name}`;
 }
 
-/** Tells an object from all others in Kubernetes. */
+/** Identifies an object within the Kubernetes cluster. */
 export function fullName(object: Named): string {
   return `${object.kind} ${pulumiId(object)}`;
 }

@@ -4,7 +4,7 @@ import { TRUST_BUNDLE_KEY } from "./trust-bundle";
 /** Mount point of the data volume. */
 export const VOLUME_PATH = "/var/lib/etcd";
 /**
- * etcd demands mode 0700 for its data directory. A mount point may have another mode, so etcd creates a folder in it.
+ * etcd requires mode 0700 for its data directory. A mount point may have another mode, so etcd creates a subdirectory.
  */
 export const DATA_PATH = `${VOLUME_PATH}/data`;
 
@@ -12,8 +12,8 @@ export const DATA_PATH = `${VOLUME_PATH}/data`;
 export const SERVER_PATH = "/var/run/etcd/tls/server";
 export const PEER_PATH = "/var/run/etcd/tls/peer";
 /**
- * Mount point of the trust bundle. The `ca.crt` of a certificate's Secret would not do: after a CA change it has only
- * the new CA.
+ * Mount point of the trust bundle. The `ca.crt` of a certificate's Secret is not enough: after a CA rotation it has
+ * only the new CA.
  */
 export const TRUST_PATH = "/var/run/etcd/tls/ca";
 
@@ -26,12 +26,12 @@ export interface MemberPlace {
   name: string;
   /** Host in the URLs that the member advertises. */
   host: string;
-  /** Hosts in the URLs on which the member listens. `plaintext`: one that serves clients without TLS on every stage. */
+  /** Hosts in the URLs on which the member listens. `plaintext`: a host that serves plaintext on every stage. */
   listen: { client: string[]; peer: string; metrics: string; plaintext?: string };
   dataDir: string;
-  /** Folder with the server certificate, as `tls.crt` and `tls.key`. */
+  /** Directory with the server certificate, as `tls.crt` and `tls.key`. */
   server: string;
-  /** Folder with the peer certificate. */
+  /** Directory with the peer certificate. */
   peer: string;
   /** File with the CA certificates that the member accepts. */
   trustFile: string;

@@ -4,15 +4,15 @@ import type { MemberSpec, PodDefaults } from "./types";
 /** By default, kube-proxy writes its rules at most once a second. */
 const SHUTDOWN_DELAY_SECONDS = 2;
 
-/** The first minor release of Kubernetes whose hooks can sleep. etcd's image has no program that could. */
+/** The first Kubernetes minor version with the sleep hook action. etcd's image has no sleep command. */
 export const SLEEPS_SINCE = 30;
 
-/** The defaults for a minor release of Kubernetes. */
+/** The defaults for a Kubernetes minor version. */
 export function podDefaultsFor(release: number): PodDefaults {
   return { awaitsAddress: true, ...(release >= SLEEPS_SINCE && { shutdownDelaySeconds: SHUTDOWN_DELAY_SECONDS }) };
 }
 
-/** The defaults in YAML for GitOps, where nobody knows the release of Kubernetes. */
+/** The defaults in GitOps YAML, where the Kubernetes version is unknown. */
 export function offlinePodDefaults({ defaults }: Pick<MemberSpec, "defaults">): PodDefaults | undefined {
   return defaults && podDefaultsFor(SLEEPS_SINCE);
 }
@@ -20,7 +20,7 @@ export function offlinePodDefaults({ defaults }: Pick<MemberSpec, "defaults">): 
 /** Pod template: the defaults with which it was rendered, as JSON. */
 export const POD_DEFAULTS = "pulumi-etcd/pod-defaults";
 
-/** Without it, kubectl remarks on the init container in each `logs` and `exec`. */
+/** Without it, kubectl prints a notice about the init container on every `logs` and `exec`. */
 export const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 
 export function defaultsAnnotations(defaults: PodDefaults | undefined): Record<string, string> {
@@ -38,7 +38,7 @@ export interface Lifecycle {
 }
 
 /**
- * A member that stops tells its clients to reconnect. If the Service still leads to it then, they are refused, and gRPC
+ * A stopping member tells its clients to reconnect. If the Service still routes to it, they are refused, and gRPC
  * waits a second before it dials again.
  */
 export function lifecycle({ pod }: MemberSpec, defaults: PodDefaults = {}): Lifecycle | undefined {

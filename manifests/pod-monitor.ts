@@ -10,7 +10,7 @@ export const POD_MONITOR = { apiVersion: "monitoring.coreos.com/v1", kind: "PodM
 
 type Endpoint = NonNullable<IPodMonitor["spec"]["podMetricsEndpoints"]>[number];
 
-/** Makes the Prometheus Operator read the metrics of every member. */
+/** Makes the Prometheus Operator scrape every member. */
 export class MemberMonitor extends ApiObject {
   constructor(scope: Construct, id: string, spec: EtcdSpec, { labels: added, interval }: PodMonitorSpec) {
     const overTls = { port: METRICS_TLS, scheme: "https", tlsConfig: tlsConfig(spec) } satisfies Endpoint;
@@ -25,7 +25,7 @@ export class MemberMonitor extends ApiObject {
   }
 }
 
-/** The value of the label `job` of all metrics that Prometheus reads through the PodMonitor. */
+/** The `job` label of all metrics scraped through the PodMonitor. */
 export function jobOf({ namespace, name }: Pick<EtcdSpec, "namespace" | "name">): string {
   return `${namespace}/${name}`;
 }
@@ -35,7 +35,7 @@ function tlsConfig(spec: EtcdSpec): Endpoint["tlsConfig"] {
   return {
     ca: { configMap: { name: trustBundleName(spec), key: TRUST_BUNDLE_KEY } },
     ...(name && { cert: { secret: { name, key: "tls.crt" } }, keySecret: { name, key: "tls.key" } }),
-    // Prometheus connects to addresses. All members share one certificate, which has the names of all of them.
+    // Prometheus connects by IP address. The members share one certificate, which has every member's name.
     serverName: memberHost(spec, 0),
   };
 }

@@ -23,12 +23,12 @@ import { volumeMounts, volumes } from "./volumes";
 /** Name of the port with metrics over TLS. */
 export const METRICS_TLS = "metrics-tls";
 
-/** Name of `settings.httpPort`. A service mesh would take a name that begins with `http` for a port without TLS. */
+/** Port name for `settings.httpPort`. A service mesh would treat a name that starts with `http` as plaintext. */
 export const CLIENT_HTTP = "client-http";
 
 const ETCD = "/usr/local/bin/etcd";
 
-/** Open watches take some seconds to end, and etcd may still have to transfer leadership. */
+/** Open watches take a few seconds to close, and etcd may still have to transfer leadership. */
 const TERMINATION_SECONDS = 60;
 
 /** The template of a member's pod. All differences between two stages are in it. */
@@ -98,7 +98,7 @@ function container(spec: MemberSpec, template: MemberTemplate) {
     imagePullPolicy: spec.imagePullPolicy,
     command: [ETCD],
     args: flags(spec, template.stage, podPlace(spec)),
-    // Puts etcd's last log lines into the pod's status, so that an update can show why etcd ended.
+    // Puts etcd's last log lines into the pod's status, so that an update can show why etcd exited.
     terminationMessagePolicy: "FallbackToLogsOnError",
     env: [podName(), ...bootstrapEnv(spec), ...spec.extraEnv],
     ports: [
@@ -115,8 +115,9 @@ function container(spec: MemberSpec, template: MemberTemplate) {
 }
 
 /**
- * The kubelet reports the address of a pod only after it has started the first container. If that is etcd, its peers look the
- * address up too early, to verify its certificate, and refuse it for as long as DNS caches the miss. Any init container helps.
+ * The kubelet reports the address of a pod only after it has started the first container. If that is etcd, its peers resolve
+ * the address too early when they verify its certificate, and reject it for as long as DNS caches the miss. Any init
+ * container avoids this.
  */
 function awaitAddress(spec: MemberSpec): core.v1.Container {
   return {
@@ -124,7 +125,7 @@ function awaitAddress(spec: MemberSpec): core.v1.Container {
     image: spec.image,
     imagePullPolicy: spec.imagePullPolicy,
     command: [ETCD, "--version"],
-    // With those of etcd, the pod keeps its class of service and its share of a quota.
+    // The same resources as etcd, so that the pod's QoS class and quota usage do not change.
     resources: resources(spec),
     securityContext: CONTAINER_SECURITY,
   };

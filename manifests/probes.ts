@@ -2,13 +2,13 @@ import type { core } from "@pulumi/kubernetes/types/input";
 import { electionTimes } from "../config";
 import type { MemberSpec } from "./types";
 
-/** The path of a liveness probe that a defragmentation does not fail. */
+/** Liveness path that keeps passing during defragmentation. */
 export const LIVE_PROCESS = "/livez?exclude=serializable_read";
 
-/** The path of a liveness probe that needs a leader. All members share an alarm, and no restart ends it. */
+/** Liveness path that requires a leader. It excludes alarms, which are cluster-wide and survive a restart. */
 export const LIVE_LEADER = "/health?exclude=NOSPACE&exclude=CORRUPT";
 
-/** Noticing that the leader is gone, and each of two split votes, takes up to two election timeouts. */
+/** Up to two election timeouts to detect the loss of the leader, and two for each of two split votes. */
 const TIMEOUTS_PER_ELECTION = 6;
 
 const get = (path: string): core.v1.Probe => ({ httpGet: { path, port: "metrics", scheme: "HTTP" } });
@@ -43,7 +43,7 @@ function leaderProbe({ tls: _, ...spec }: MemberSpec): core.v1.Probe {
     periodSeconds: 1,
     timeoutSeconds: 7,
     failureThreshold: Math.max(18, electionSeconds),
-    // The member has nothing to hand over, and holds its watches until it ends.
+    // The member has nothing to hand over, and keeps its watches open until it exits.
     terminationGracePeriodSeconds: 1,
   };
 }

@@ -7,16 +7,16 @@ export const RCLONE_CONF = "rclone.conf";
 const CONFIG_MOUNT = { name: "rclone", mountPath: "/etc/rclone", readOnly: true };
 const CA_MOUNT = { name: "storage-ca", mountPath: "/etc/storage-ca", readOnly: true };
 
-/** In the working folder. */
+/** Relative to the working directory. */
 const CA_COPY = "storage-ca.crt";
 
 /** What a pod needs to reach snapshots with rclone. */
 export interface Rclone {
-  /** The folder of the snapshots. */
+  /** The snapshot directory. */
   folder: string;
   /** The path of a file in it. */
   file(name: string): string;
-  /** Lines of a script, before its first call of rclone. */
+  /** Script lines to run before the first rclone call. */
   setup: string[];
   container: Pick<core.v1.Container, "envFrom"> & { env: core.v1.EnvVar[] };
   mounts: core.v1.VolumeMount[];
@@ -50,7 +50,7 @@ function bucketAccess({ bucket, prefix, endpoint, provider, region, secretName }
     RCLONE_CONFIG: "/dev/null",
     RCLONE_S3_PROVIDER: provider ?? (endpoint === undefined ? "AWS" : "Other"),
     RCLONE_S3_ENV_AUTH: "true",
-    // Otherwise rclone would need the right to create the bucket.
+    // Otherwise rclone would need permission to create the bucket.
     RCLONE_S3_NO_CHECK_BUCKET: "true",
     ...(endpoint !== undefined && { RCLONE_S3_ENDPOINT: endpoint }),
     ...(region !== undefined && { RCLONE_S3_REGION: region }),
@@ -72,7 +72,7 @@ function variables(values: Record<string, string>): core.v1.EnvVar[] {
   return Object.entries(values).map(([name, value]) => ({ name, value }));
 }
 
-/** Go passes over a certificate that has a byte order mark before it, or whose lines are indented. */
+/** Go skips a certificate that is preceded by a byte order mark, or whose lines are indented. */
 const TRUST_CA = [
   `LC_ALL=C sed 's/.*-----BEGIN/-----BEGIN/; s/^[[:blank:]]*//' ${CA_MOUNT.mountPath}/ca.crt > ${CA_COPY}`,
   `export RCLONE_CA_CERT=${CA_COPY}`,

@@ -1,11 +1,12 @@
 import type { KubeObject } from "./types";
 
-// The API server keeps two fields that an apply leaves out, so their removal must be spelled out. It fills `serviceAccountName`
-// from the deprecated alias `serviceAccount`, which it has set itself, and it takes `ipFamilyPolicy` from the former Service.
+// The API server keeps two fields that an apply leaves out, so their removal must be explicit. It fills in
+// `serviceAccountName` from the deprecated `serviceAccount` alias, which it set itself, and copies `ipFamilyPolicy`
+// from the existing Service.
 
 type Fields = Record<string, unknown>;
 
-/** Where a `spec` has its pod's. A PetSet is stored as it is applied, so it has no alias. */
+/** Path of the pod spec within `spec`. A PetSet is stored as applied, so it has no alias. */
 const POD_SPEC: Record<string, string[]> = {
   StatefulSet: ["template", "spec"],
   CronJob: ["jobTemplate", "spec", "template", "spec"],
@@ -23,7 +24,7 @@ function podSpecOf(kind: string, spec: unknown): Fields | undefined {
 /** Field managers that write the config. */
 const OURS = /^pulumi-(etcd$|(resource-)?kubernetes)/;
 
-/** Whether `former` has an account that the object does not name, and that no other tool has set. */
+/** Whether `previous` has a ServiceAccount that the object does not name, and that no other tool has set. */
 export function dropsAccount(object: KubeObject, previous: KubeObject): boolean {
   if (accountOf(object) || !accountOf(previous)) return false;
   const { managedFields = [] } = previous.metadata as { managedFields?: { manager?: string }[] };
@@ -36,7 +37,7 @@ function replaced(fields: Fields, [key, ...rest]: string[], value: Fields): Fiel
   return key === undefined ? value : { ...fields, [key]: replaced(fields[key] as Fields, rest, value) };
 }
 
-/** The object, such that applying it over `former` gives what applying it to an empty cluster gives. */
+/** Adds resets, so that applying the object over `previous` has the same result as applying it to an empty cluster. */
 export function withResets(object: KubeObject, previous: KubeObject | undefined): KubeObject {
   const { kind, spec } = object;
   if (previous && dropsAccount(object, previous)) {

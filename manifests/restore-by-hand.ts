@@ -20,13 +20,14 @@ import { finalStage, peerScheme } from "./stages";
 import { backupMounts, claimName, DATA_VOLUME, SNAPSHOTS_VOLUME, volumeClaimTemplates } from "./volumes";
 
 /**
- * The objects of a restore without Pulumi: a pod that reads the snapshot, and for each member its claim and a pod that writes the
- * data there. `kubectl exec` carries the snapshot between them, because no node need be able to mount both volumes.
+ * The objects of a restore without Pulumi: a pod that reads the snapshot, and for each member its PVC and a pod
+ * that writes the data to it. `kubectl exec` copies the snapshot between the pods, because there may be no node that
+ * can mount both volumes.
  */
 
 export interface RestoreByHand {
   snapshot: string;
-  /** New for each restore, so that the restored members refuse any member that still has other data. */
+  /** New for each restore, so that the restored members reject any member that still has the old data. */
   id: string;
 }
 
@@ -52,7 +53,7 @@ function addPod(scope: Construct, spec: EtcdSpec, suffix: string, parts: PodPart
     apiVersion: "v1",
     kind: "Pod",
     metadata: { ...template.metadata, name, namespace: spec.namespace },
-    // A shell that waits ignores the signal to end.
+    // A waiting shell ignores SIGTERM.
     spec: { ...template.spec, activeDeadlineSeconds: KEPT_SECONDS, terminationGracePeriodSeconds: 1 },
   });
 }
@@ -69,7 +70,7 @@ function sourcePod(spec: EtcdSpec, snapshot: string): PodParts {
   };
 }
 
-/** The old data goes only after etcdutl has verified the snapshot, and has written the new data beside it. */
+/** The old data is deleted only after etcdutl has verified the snapshot and written the new data next to it. */
 function memberPod(spec: EtcdSpec, claim: string, flags: string[]): PodParts {
   const volumeMounts = [...backupMounts(), DATA_MOUNT];
   const shell = (name: string, ...lines: string[]): core.v1.Container =>
@@ -77,7 +78,7 @@ function memberPod(spec: EtcdSpec, claim: string, flags: string[]): PodParts {
   const args = ["snapshot", "restore", `${SNAPSHOTS_PATH}/${RECEIVED}`, `--data-dir=${RESTORED}`, ...flags];
   return {
     initContainers: [
-      // The last pause lets the `kubectl exec` that has named the file end before the container.
+      // The final sleep lets the `kubectl exec` that renamed the file finish before the container exits.
       shell("receive", `rm -rf ${RESTORED}`, `until [ -e ${RECEIVED} ]; do sleep 1; done`, "sleep 2"),
       etcdContainer(spec, "restore", "etcdutl", { args, volumeMounts }),
     ],
@@ -89,8 +90,8 @@ function memberPod(spec: EtcdSpec, claim: string, flags: string[]): PodParts {
 }
 
 /**
- * Two pods on one node can mount the same volume, so these must not start beside a member, nor a member beside them. A new volume
- * is made where its first pod runs, so they spread out.
+ * Two pods on one node can mount the same volume, so a restore pod and a member must never share a node. A new volume
+ * is provisioned where its first pod runs, so the restore pods are spread out.
  */
 function apart(spec: EtcdSpec): core.v1.PodAntiAffinity {
   const node = "kubernetes.io/hostname";

@@ -15,7 +15,7 @@ export const SOURCE_MOUNT = { name: "source", mountPath: "/source", readOnly: tr
 /** The database in the data directory of a member. */
 export const DATABASE = "member/snap/db";
 
-/** A Job of a restore. `task`: identifies what it does, also in its pod. */
+/** A restore Job. `task` identifies its work, and is set on both the Job and its pod. */
 export class RestoreJob extends ApiObject {
   constructor(scope: Construct, id: string, spec: MemberSpec, task: string, parts: PodParts) {
     const annotations = { [SNAPSHOT_FOR]: task };
@@ -29,7 +29,7 @@ export class RestoreJob extends ApiObject {
           ...parts,
           annotations: { ...parts.annotations, ...annotations },
         }),
-        // etcd writes only to an empty directory, and an attempt that failed may leave something there.
+        // etcd writes only to an empty directory, and a failed attempt may leave files behind.
         backoffLimit: 0,
         ttlSecondsAfterFinished: KEPT_SECONDS,
       },
@@ -38,8 +38,8 @@ export class RestoreJob extends ApiObject {
 }
 
 /**
- * A new volume is made for the node of its first pod, and the member follows it. The members' anti-affinity is left out:
- * they still run during the trial, perhaps on every node.
+ * A new volume is provisioned for the node of its first pod, and the member follows it. The members' anti-affinity is
+ * omitted, because they still run during the trial, possibly on every node.
  */
 export function memberPlacement({ pod }: MemberSpec): Partial<PodParts> {
   const { nodeAffinity } = (pod?.affinity ?? {}) as core.v1.Affinity;
@@ -53,7 +53,7 @@ export interface WriteTask {
   from: string;
   into: string;
   scheme: Scheme;
-  /** By how much the revision is raised. */
+  /** The amount by which the revision is bumped. */
   bump: string;
 }
 
@@ -74,15 +74,15 @@ export function writeFlags(
   return [...onlyMember(memberName(spec, ordinal), peerUrl(spec, ordinal, scheme)), ...newClusterFlags(spec, id, bump)];
 }
 
-/** More than a cluster writes after its revision was read last: clients must never see a revision twice. */
+/** More than a cluster can write after its revision was last read: clients must never see a revision twice. */
 export const REVISION_BUMP = 1_000_000_000n;
 
 /** The flags that set restored data apart from that of the replaced cluster. */
 export function newClusterFlags(spec: MemberSpec, id: string, bump: string): string[] {
   return [
-    // etcd derives its IDs from URLs and token. Members of the replaced cluster must be strangers to this one.
+    // etcd derives its IDs from URLs and token. Members of the replaced cluster must not be able to join this one.
     `--initial-cluster-token=${spec.namespace}/${spec.name}/${id}`,
-    // Watches and caches start again, such as those of a kube-apiserver.
+    // Forces watches and caches, such as a kube-apiserver's, to resync.
     `--bump-revision=${bump}`,
     "--mark-compacted",
   ];
@@ -106,14 +106,14 @@ export function restoration(spec: MemberSpec, snapshot: string | undefined, flag
   return etcdContainer(spec, "restore", "etcdutl", { args, volumeMounts: [SOURCE_MOUNT, DATA_MOUNT] });
 }
 
-/** Runs a program of etcd's image. */
+/** Runs a binary from etcd's image. */
 export function etcdContainer(
   spec: MemberSpec,
   name: string,
   program: string,
   fields: Partial<core.v1.Container>,
 ): core.v1.Container {
-  // Kubernetes keeps only the end of the log, where the stack of a panic would displace its reason.
+  // Kubernetes keeps only the end of the log, where a stack trace would push out the panic message.
   const env = [{ name: "GOTRACEBACK", value: "none" }];
   return backupContainer(spec, name, spec.image, { command: [`/usr/local/bin/${program}`], env, ...fields });
 }

@@ -4,7 +4,7 @@ import type { PodSpec } from "../config";
 /** Any user except root works. The image does not define one. */
 export const DEFAULT_USER = 10001;
 
-/** What the Pod Security Standard `restricted` demands of each container, and a read-only root. */
+/** The container settings that the `restricted` Pod Security Standard requires, plus a read-only root filesystem. */
 export const CONTAINER_SECURITY = {
   allowPrivilegeEscalation: false,
   capabilities: { drop: ["ALL"] },
@@ -23,7 +23,7 @@ function defaultSecurity() {
     runAsUser: DEFAULT_USER,
     runAsGroup: DEFAULT_USER,
     fsGroup: DEFAULT_USER,
-    // Otherwise every start would change the owner of every file, also of a database of gigabytes.
+    // Otherwise every start would change the owner of every file, even with gigabytes of data.
     fsGroupChangePolicy: "OnRootMismatch",
     seccompProfile: { type: "RuntimeDefault" },
   } satisfies core.v1.PodSecurityContext;

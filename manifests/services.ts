@@ -20,7 +20,7 @@ const NO_AWAIT = { "pulumi.com/skipAwait": "true" };
 
 const port = (name: string, number: number) => ({ name, port: number, protocol: "TCP", targetPort: name });
 
-/** By its name, the port leads only to members that have it already. */
+/** The target port is named, so it routes only to members that already have the port. */
 const forHttp = (spec: EtcdSpec): core.v1.ServicePort[] => httpPorts(spec).map((number) => port(CLIENT_HTTP, number));
 
 /** The controllers of StatefulSets and PetSets give each pod this label, with its name. */
@@ -43,7 +43,7 @@ export class ClientService extends ApiObject {
   }
 }
 
-/** Connects clients to one member, if it is ready. For clients outside, which cannot use the members' DNS names. */
+/** Connects clients to one member, if it is ready. For external clients, which cannot use the members' DNS names. */
 export class MemberService extends ApiObject {
   constructor(scope: Construct, id: string, spec: EtcdSpec, ordinal: number) {
     const name = memberName(spec, ordinal);
@@ -101,14 +101,14 @@ export class HeadlessService extends ApiObject {
   }
 }
 
-/** The settings that the config has for every Service for clients. */
+/** The config settings shared by all client Services. */
 function clientSettings(spec: EtcdSpec) {
   const { type = "ClusterIP", loadBalancerClass, loadBalancerSourceRanges, externalTrafficPolicy } = spec.service ?? {};
   return { type, loadBalancerClass, loadBalancerSourceRanges, externalTrafficPolicy, ...ipFamilies(spec) };
 }
 
 function ipFamilies({ service: { ipFamilyPolicy, ipFamilies } = {} }: EtcdSpec) {
-  // The API server refuses two families without a policy.
+  // The API server rejects two families without a policy.
   return { ipFamilyPolicy: ipFamilyPolicy ?? (ipFamilies?.[1] && "RequireDualStack"), ipFamilies };
 }
 

@@ -5,7 +5,7 @@ import type { MemberSpec } from "./types";
 /** Key of the ledger's ConfigMap: the snapshot that a restore needs. */
 export const SNAPSHOT_IN_USE = "snapshot-in-use";
 
-/** Kept whatever their age: after a long pause, the first snapshot may be of a cluster that has lost its data. */
+/** Kept regardless of age: after a long pause, the first snapshot may be of a cluster that has lost its data. */
 const FEWEST_KEPT = 3;
 
 /** Shell commands for the place where snapshots are kept. */
@@ -14,13 +14,13 @@ export interface SnapshotStore {
   store: string;
   /** Prints the names that match `$own`. */
   list: string;
-  /** Prints those of them that are older. */
+  /** Prints the matching names that are older than `minutes`. */
   listOlder: (minutes: number) => string;
   /** Deletes `$old`. */
   remove: string;
 }
 
-/** What the lines below read. The kubelet sets them when the container starts, after the snapshot was taken. */
+/** The variables that the scripts below read. The kubelet sets them when the container starts, after the snapshot was taken. */
 export function retentionEnv(spec: MemberSpec): core.v1.EnvVar[] {
   const from = (name: string, key: string) => ({ configMapKeyRef: { name, key, optional: true } });
   return [
@@ -29,25 +29,25 @@ export function retentionEnv(spec: MemberSpec): core.v1.EnvVar[] {
   ];
 }
 
-/** Sets `$new`, the name of this snapshot, and `$own`, the pattern of all that this cluster may delete. */
+/** Sets `$new`, the name of this snapshot, and `$own`, the pattern of the snapshots that this cluster may delete. */
 export function namingLines(spec: MemberSpec, backup: BackupSpec): string[] {
   return [...suffixLines(spec, backup), ...namesWithSuffix(spec)];
 }
 
-/** The same, once `$suffix` is set. */
+/** Sets `$new` and `$own` from an existing `$suffix`. */
 export function namesWithSuffix(spec: Pick<MemberSpec, "name">): string[] {
   return [`new="${spec.name}-$(date -u +%Y%m%dT%H%M%SZ)$suffix.db"`, `own="${spec.name}-????????T??????Z$suffix.db"`];
 }
 
 /**
- * A copied config shares the place and the name of its original. The CA of the Kubernetes cluster and the namespace tell
- * the two apart, and no copy of config, state or objects takes them along.
+ * A copied config has the same backup location and name as the original. The Kubernetes cluster's CA and the namespace
+ * tell the two apart, because copying the config, state or objects does not carry them over.
  */
 function suffixLines({ name, namespace }: MemberSpec, { volume }: BackupSpec): string[] {
   if (volume && "size" in volume) return ["suffix="];
   const suffix = `suffix=-$(echo "\${KUBERNETES_CA:-} ${namespace}" | sha256sum | cut -c1-8)`;
   if (!volume) return [suffix];
-  // Snapshots without a suffix would fill a volume if nobody deleted them: they belong to its first user.
+  // Snapshots without a suffix would fill a volume if nobody deleted them: they belong to the first cluster that used it.
   const marker = `.${name}.owner`;
   return [
     suffix,
@@ -56,12 +56,12 @@ function suffixLines({ name, namespace }: MemberSpec, { volume }: BackupSpec): s
   ];
 }
 
-/** Deletes the snapshots that are not kept any more. The time in their names is their order. */
+/** Deletes the snapshots that are past retention, ordered by the timestamp in their names. */
 export function retentionLines(retention: RetentionSpec, { list, listOlder, remove }: SnapshotStore): string[] {
   const [kept, candidates] =
     "count" in retention ? [retention.count, 'echo "$all"'] : [FEWEST_KEPT, listOlder(durationMinutes(retention.age))];
   return [
-    // On a line of its own, so that a listing that fails ends the script.
+    // On a separate line, so that a failed listing aborts the script.
     `all=$(${list})`,
     `kept=" $new \${IN_USE:-} $(echo "$all" | sort -r | head -n ${kept} | tr '\\n' ' ')"`,
     `for old in $(${candidates}); do`,

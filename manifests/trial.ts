@@ -8,19 +8,19 @@ import { claimVolume, DATA_MOUNT, DATABASE, etcdContainer, onlyMember, restorati
 import type { MemberSpec } from "./types";
 import { DATA_VOLUME } from "./volumes";
 
-/** The name in the certificate that the etcd of a trial makes for itself. */
+/** The name in the trial etcd's self-signed certificate. */
 export const TRIAL_HOST = "localhost";
 
-/** Where the etcd of a trial has its files and ports. */
+/** Files and ports of the trial etcd. */
 export interface TrialPlace {
   dataDir: string;
   caFile: string;
   address: string;
-  /** Is added to each usual port. */
+  /** Added to each standard port. */
   portOffset: number;
 }
 
-/** Annotation of the pod, which it mounts as a file. */
+/** Pod annotation that is mounted as a file. */
 const CLIENT_CA = "pulumi-etcd/client-ca";
 const CA_MOUNT = { name: "client-ca", mountPath: "/client-ca", readOnly: true };
 
@@ -35,11 +35,11 @@ const MEMBER = trialMember(IN_POD);
 /** A snapshot, or a volume with a data directory. `node`: where that volume is in use. */
 export type TrialSource = { snapshot: string; place: SnapshotPlace } | { claim: string; node?: string | undefined };
 
-/** Restores data beside the members, and runs an etcd on it that only the update can reach. */
+/** Restores data alongside the members, and runs an etcd on it that only the update can reach. */
 export interface TrialTask {
   id: string;
   from: TrialSource;
-  /** The PersistentVolumeClaim that keeps the result. Absent: it ends with the pod. */
+  /** The PersistentVolumeClaim that keeps the result. If unset, the result is deleted with the pod. */
   into?: string | undefined;
   /** The CA of the update's client certificate, PEM. */
   clientCa: string;
@@ -92,8 +92,8 @@ function fromVolume(spec: MemberSpec, { claim, node }: { claim: string; node?: s
 }
 
 /**
- * A client certificate makes the update root, whatever passwords the data has. `--auto-tls` would drop the check of such
- * certificates, so the client port borrows the key that etcd makes for its peer port.
+ * A client certificate authenticates the update as root, regardless of the passwords in the data. `--auto-tls` would
+ * skip client certificate verification, so the client port reuses the key that etcd generates for its peer port.
  */
 export function trialFlags(place: TrialPlace): string[] {
   const { dataDir, caFile, address, portOffset } = place;

@@ -8,8 +8,8 @@ import { labels } from "./labels";
 export const TRUST_BUNDLE_KEY = "ca.crt";
 
 /**
- * Key of the ConfigMap with the certificates for members that started with this revision. After a restart of its
- * container a member so reads the same certificates again, even if the bundle has changed.
+ * Key of the ConfigMap with the certificates for members that started with this revision. This way, a member
+ * whose container restarts reads the same certificates again, even if the bundle has changed.
  */
 export function memberBundleKey(revision: string): string {
   return `members-${revision}.crt`;
@@ -48,15 +48,15 @@ export class TrustBundle extends ApiObject {
 }
 
 /**
- * A short hash of a set of CA certificates. Order, repetitions, line lengths and comments in the PEM do not change it.
+ * A short hash of a set of CA certificates. Order, duplicates, line lengths and comments in the PEM do not change it.
  *
- * Throws if there is no certificate: etcd would start with such a file, and refuse every client.
+ * Throws if there is no certificate: etcd would start with such a file, and reject every client.
  */
 export function trustRevision(pem: string): string {
   return sha256(trustedCertificates(pem).join("\n")).slice(0, 12);
 }
 
-/** The same set of certificates as PEM, without repetitions and in a fixed order. */
+/** The same set of certificates as PEM, without duplicates and in a fixed order. */
 export function normalizeTrust(pem: string): string {
   return trustedCertificates(pem)
     .map(

@@ -1,9 +1,9 @@
 import type { CertificateSpec, EtcdSpec, TlsSpec } from "../config";
 
-/** What a member speaks on one plane. A member on `bridge` works with members on `plain` and on `tls`. */
+/** A member's TLS stage on one plane. A member on `bridge` works with members on `plain` and on `tls`. */
 export type PlaneStage = "plain" | "bridge" | "tls";
 
-/** What a member speaks on both planes. */
+/** A member's TLS stages on both planes. */
 export interface Stage {
   peer: PlaneStage;
   client: PlaneStage;
@@ -11,7 +11,7 @@ export interface Stage {
 
 /**
  * The TLS settings that affect the members' pods: the names of their Secrets, and their flags. They contain no secrets.
- * An absent setting has its default; records of earlier releases lack some settings.
+ * An absent setting has its default; records from older releases lack some settings.
  */
 export interface MemberTls extends Partial<Pick<TlsSpec, "client" | "peer" | "minVersion" | "cipherSuites">> {
   certificates: Pick<CertificateSpec, "alias" | "secretName">[];
@@ -23,7 +23,7 @@ export type MemberSpec = Omit<EtcdSpec, "tls"> & { tls?: MemberTls };
 /** The settings of a pod template that are not in the spec. */
 export interface MemberTemplate {
   stage: Stage;
-  /** Revision of the trust bundle that the pods mount; absent on the stage `plain`. */
+  /** Revision of the trust bundle that the pods mount; absent on the `plain` stage. */
   trustRevision?: string | undefined;
   defaults?: PodDefaults | undefined;
 }

@@ -12,10 +12,10 @@ const PROBE = "volume-probe";
 type Amounts = Record<string, string>;
 type Resources = { requests?: Amounts; limits?: Amounts };
 
-/** Enough for an etcd without data. Nodes and quota need not have room for a further member. */
+/** Enough for an etcd without data. The nodes and the quota need no capacity for an extra member. */
 const ENOUGH: Amounts = { cpu: "100m", memory: "128Mi", "ephemeral-storage": "64Mi" };
 
-/** A lone etcd that serves only its own pod. Should a member ever get this volume, it does not take this data for its own. */
+/** A standalone etcd that serves only its own pod. A member that ever gets this volume ignores the probe's data. */
 const WRITER = {
   args: [
     `--data-dir=${DATA_PATH}/probe`,
@@ -35,13 +35,13 @@ interface Template {
 
 export interface ProbeTask {
   id: string;
-  /** Whether the pod mounts the claim of its name. */
+  /** Whether the pod mounts the PVC of the same name. */
   mounts: boolean;
-  /** Whether it asks for as much as a member. */
+  /** Whether the pod requests the same resources as a member. */
   isFullSize: boolean;
 }
 
-/** For the claim and the Job. Kubernetes deletes both with the workload, should no further update come. */
+/** For the PVC and the Job. If no later update deletes them, Kubernetes does so along with the workload. */
 export function probeMetadata({ apiVersion, kind, metadata }: KubeObject): KubeObject["metadata"] {
   const { name, namespace, uid } = metadata;
   const owned = { ownerReferences: [{ apiVersion, kind, name, uid: uid! }] };
@@ -59,7 +59,7 @@ export function isProbe({ metadata }: KubeObject): boolean {
 
 /**
  * A Job whose pod is admitted and placed like the next pod of a live workload. With a volume, it writes there as a member does,
- * becomes ready, and runs until it is deleted. Without one, it ends at once.
+ * becomes ready, and runs until it is deleted. Without one, it exits immediately.
  */
 export function probeJob(workload: KubeObject, task: ProbeTask, jobs: EtcdSpec["jobs"] = {}): KubeObject {
   const { template } = workload.spec as { template: Template };
@@ -98,7 +98,7 @@ function probePod(member: Template["spec"], claim: string, { mounts, isFullSize 
     ...sharedWithJobs(member),
     ...(isFullSize && member.resources && { resources: member.resources }),
     restartPolicy: "Never",
-    // The rules that keep members apart would keep it off every node: the former member still runs.
+    // The rules that keep members apart would keep this pod off every node: the old member still runs.
     affinity: { nodeAffinity: member.affinity?.nodeAffinity },
     topologySpreadConstraints: [],
     initContainers,
@@ -107,7 +107,7 @@ function probePod(member: Template["spec"], claim: string, { mounts, isFullSize 
   };
 }
 
-/** Where a class ignores `fsGroup`, an init container may hand the volume to the member's user. */
+/** If a StorageClass ignores `fsGroup`, an init container may chown the volume to the member's user. */
 function preparesVolume(container: core.v1.Container): boolean {
   return (
     !container.restartPolicy && mountsOf(container).some(({ name, readOnly }) => name === DATA_MOUNT.name && !readOnly)
@@ -118,7 +118,7 @@ function mountsOf({ volumeMounts = [] }: core.v1.Container): core.v1.VolumeMount
   return volumeMounts as core.v1.VolumeMount[];
 }
 
-/** A ResourceQuota refuses a pod that leaves out an amount which it counts, so the names stay those of a member. */
+/** A ResourceQuota rejects a pod that omits a resource it tracks, so keep the same resource names as a member. */
 function capped(amounts: Amounts = {}): Amounts {
   const least = (a: string, b: string = a): string => (quantityValue(a)! < quantityValue(b)! ? a : b);
   return Object.fromEntries(Object.entries(amounts).map(([name, amount]) => [name, least(amount, ENOUGH[name])]));

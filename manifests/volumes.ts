@@ -20,7 +20,7 @@ import type { MemberSpec, MemberTemplate } from "./types";
 /** Name of the volume claim template. */
 export const DATA_VOLUME = "data";
 
-/** Readable only for root and the pod's `fsGroup`. */
+/** Readable only by root and the pod's `fsGroup`. */
 const KEY_MODE = 0o440;
 const TRUST_MODE = 0o444;
 
@@ -87,14 +87,14 @@ export function backupVolumes(spec: MemberSpec): core.v1.Volume[] {
 }
 
 function snapshotsVolume(spec: MemberSpec): core.v1.Volume {
-  // On its way to a bucket, a snapshot is on the node's disk.
+  // A snapshot is staged on the node's disk before it is uploaded.
   const place = rcloneOf(spec.backup)
     ? { emptyDir: {} }
     : { persistentVolumeClaim: { claimName: backupClaimName(spec) } };
   return { name: SNAPSHOTS_VOLUME, ...place };
 }
 
-/** The mounts of its containers. `spec`: only for the one that connects to a member. */
+/** The mounts of a snapshot pod's containers. Pass `spec` only for a container that connects to a member. */
 export function backupMounts(spec?: MemberSpec): core.v1.VolumeMount[] {
   return [{ name: SNAPSHOTS_VOLUME, mountPath: SNAPSHOTS_PATH }, ...(spec ? readOnly(clientMounts(spec)) : [])];
 }
@@ -116,7 +116,7 @@ export function volumeClaimTemplates(
   ];
 }
 
-/** The claim of a member, as the workload's controller names it. */
+/** The PVC of a member, as the workload's controller names it. */
 export function claimName(spec: EtcdSpec, ordinal: number): string {
   return `${DATA_VOLUME}-${memberName(spec, ordinal)}`;
 }

@@ -11,7 +11,7 @@ export interface ArgsTypes {
   isPlain: (path: string) => boolean;
 }
 
-/** These sections would take the name of another one's interface, which programs import. */
+/** Without a fixed name, these sections would take over another section's interface name, which programs import. */
 const NAMES: Record<string, string> = {
   ...Object.fromEntries(
     ["s3", "remote", "restore.from.s3", "restore.from.remote"].map((place) => [`backup.${place}.ca`, "StorageCaArgs"]),
@@ -52,7 +52,7 @@ export function argsTypes(schema: SchemaNode, { name, description, prefix = "", 
     if (kubernetesType) return kubernetesType.includes(".") ? kubernetesType : `core.v1.${kubernetesType}`;
     if (node.properties) {
       const section = interfaceFor(node, path);
-      // A section that also accepts text is short for its first field.
+      // A section that also accepts text is shorthand for its first field.
       return [node.type].flat().includes("string")
         ? `${scalarType(Object.values(node.properties)[0]!)} | ${section}`
         : section;
@@ -66,7 +66,7 @@ export function argsTypes(schema: SchemaNode, { name, description, prefix = "", 
     return `Record<string, ${input(scalarType(node.additionalProperties), path)} | undefined>`;
   }
 
-  /** Named after the section; after its parent, too, if another section has the same name but other fields. */
+  /** Named after the section, plus its parent if another section has the same name but different fields. */
   function interfaceFor(node: SchemaNode, path: string): string {
     const fields = fieldsOf(node, path);
     const [key = "", parent = ""] = path
@@ -75,7 +75,7 @@ export function argsTypes(schema: SchemaNode, { name, description, prefix = "", 
       .map(capitalized)
       .reverse();
     const short = `${prefix}${key}Args`;
-    // A section of the whole config has no parent, so it always has the short name.
+    // A top-level section has no parent, so it always has the short name.
     const last = path.split(".").at(-1)!;
     const outer = path === last ? undefined : schema.properties![last];
     const taken = outer?.properties ? fieldsOf(outer, last) : interfaces.get(short);

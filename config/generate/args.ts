@@ -14,7 +14,7 @@ export function clusterArgsTypes(): string {
 export function hostArgsTypes(): string {
   return argsTypes(hostsSchema(), {
     name: "EtcdHostsKeys",
-    description: "The arguments of `EtcdHosts`, apart from the certificates that the program provides.",
+    description: "The arguments of `EtcdHosts`, except for the certificates that the program supplies.",
     prefix: "Host",
     isPlain: isDeciding,
   });

@@ -16,37 +16,37 @@ const INTRODUCTION = `# Known bugs of etcd
 
 <!-- Generated from config/bugs/table.ts by \`make schema\`. -->
 
-This page lists the serious bugs of etcd from ${OLDEST_VERSION} up to the releases ${NEWEST_PATCHES.join(", ")}. It has no bugs that
-were fixed later, and no advisories of Go or of etcd's libraries.
+This page lists serious bugs in etcd from ${OLDEST_VERSION} up to ${NEWEST_PATCHES.join(", ")}. It does not cover bugs that
+were fixed later, or advisories for Go or etcd's dependencies.
 
-Every preview warns of the listed bugs that affect your config, and that a patch release fixes. The warning does not block the update.
-To end it, [upgrade etcd](../changes.md#upgrade-etcd) to the release that it names.
+Every preview warns about listed bugs that affect your config and are fixed in a patch release. The warning does not block the update.
+To clear it, [upgrade etcd](../changes.md#upgrade-etcd) to the release that it names.
 
-| with | the warning is about |
+| with | version checked |
 |---|---|
-| \`EtcdCluster\` | The version in the image's tag. For an image with a digest or another tag, what the members report, or \`version\` if the image changes. |
-| \`EtcdHosts\` | The release that each member runs. If the update starts or restarts it, the binary on its host, or \`binary.file\`. |
-| [YAML and cdk8s](../gitops.md) | The version in the image's tag, or else \`version\`. Without both keys, it is that of the lock file, and without a lock file always ${STATELESS_VERSION}. |
+| \`EtcdCluster\` | The version in the image tag. For an image with a digest or a non-version tag, the version that the members report, or \`version\` if the image changes. |
+| \`EtcdHosts\` | The release that each member runs. If the update starts or restarts the member, the binary on its host, or \`binary.file\`. |
+| [YAML and cdk8s](../gitops.md) | The version in the image tag, or else \`version\`. If neither is set, the version in the lock file. Without a lock file, always ${STATELESS_VERSION}. |
 
-Without the key \`auth\`, a preview asks the members whether authentication is on. It knows of defragmentation only from \`maintenance\` and
-\`settings.defragmentAtStart\`, so read those rows if you run \`etcdctl defrag\` yourself. While the hosts do not exist yet, or
+Without the \`auth\` key, a preview queries etcd to see whether authentication is on. It detects defragmentation only from \`maintenance\` and
+\`settings.defragmentAtStart\`, so read those rows if you run \`etcdctl defrag\` yourself. If the hosts do not exist yet, or
 an unknown Output keeps the preview from planning, only the update warns.
 
-The columns of the minor releases show the first release with the fix. A dash means that the minor release does not have the bug. Links
-lead to the pull requests and advisories that etcd's changelog names. For a row without one, we read the fix in the source of the releases.
+Each minor version's column shows the first release with the fix. A dash means that the minor version is not affected. Links
+lead to the pull requests and advisories cited in etcd's changelog. For rows without a link, we found the fix in the source of the releases.
 `;
 
 const PARTITION = `## A member rejoins late after a network partition
 
-In the affected releases, a member does not notice that its connections to the other members have stopped carrying data, until TCP gives
-them up. After a partition of 60 s, a follower of 3.7.3 took writes again after 45 to 49 s, and one of 3.7.5 within a second.
+In the affected releases, a member does not notice that its connections to the other members have stopped carrying data, until TCP times
+out. After a 60 s partition, a 3.7.3 follower accepted writes again after 45 to 49 s, and a 3.7.5 follower within a second.
 
-Meanwhile, the metric \`etcd_network_active_peers\` still counts these connections. If a network drops packets without an answer:
+Meanwhile, the \`etcd_network_active_peers\` metric still counts these connections. If a network drops packets silently:
 
-- The [alerts](alerts.md) \`etcdMembersDown\` and \`etcdInsufficientMembers\` fire some minutes late. \`etcdNoLeader\` does not depend on the
+- The [alerts](alerts.md) \`etcdMembersDown\` and \`etcdInsufficientMembers\` fire several minutes late. \`etcdNoLeader\` does not depend on the
   metric, and reports a member that is cut off from the leader after a minute.
-- An update does not see for some minutes that two followers are cut off from each other, and may transfer the leadership to one of
-  them. It stops a member only while all others follow the same leader, so the quorum is not at risk.
+- For several minutes, an update cannot see that two followers are cut off from each other, and may transfer leadership to one of
+  them. It stops a member only while all others follow the same leader, so quorum is not at risk.
 `;
 
 /** docs/reference/etcd-bugs.md */

@@ -4,21 +4,21 @@ export const CLUSTER_OUTLINE: Outline = {
   file: "keys.md",
   opening: `# All config keys
 
-These are the keys of the stack config, where they have the prefix \`etcd:\`, and the arguments of \`EtcdCluster\`. In a key, \`[]\` stands for
-an entry of a list. \`EtcdHosts\` has [its own page](hosts-keys.md). \`make schema\` generates both pages.`,
+These are the keys of the stack config, where they have the \`etcd:\` prefix, and the arguments of \`EtcdCluster\`. In a key, \`[]\` stands for
+a list entry. \`EtcdHosts\` has [its own page](hosts-keys.md). \`make schema\` generates both pages.`,
   essentials: {
-    defaults: "Select the recommended defaults. Write `2` in every new config.",
+    defaults: "Select the recommended defaults. Set `2` in every new config.",
     name: "Name the cluster and its Service. You cannot change the name later.",
     namespace: "Choose the namespace, which you cannot change later either.",
     replicas: "Choose the number of members, usually 3 or 5.",
-    version: "Choose or upgrade the version of etcd.",
+    version: "Choose or upgrade the etcd version.",
     storage: "Choose the size and the StorageClass of the volumes.",
     resources: "Give the members CPU and memory.",
     "tls.issuer": "Turn TLS on with cert-manager. Without cert-manager, use `tls.ca`.",
-    "tls.clients": "Give each application a certificate, and have it restarted when it needs a new one.",
+    "tls.clients": "Give each application a certificate, and have it restarted when it needs a new certificate.",
     "tls.client.alsoPlaintext": "Keep serving plaintext clients while you add or remove TLS.",
     "backup.schedule": "Take snapshots regularly.",
-    protect: "Allow `pulumi destroy`, by setting it to `false`.",
+    protect: "Allow `pulumi destroy` by setting it to `false`.",
   },
   sections: [
     {
@@ -43,7 +43,7 @@ an entry of a list. \`EtcdHosts\` has [its own page](hosts-keys.md). \`make sche
     {
       title: "Storage and resources",
       introduction:
-        "The [production checklist](../production.md) helps with sizes, and you can [change them later](../changes.md).",
+        "The [production checklist](../production.md) helps with sizing, and you can [resize later](../changes.md).",
       keys: ["storage", "resources"],
     },
     {
@@ -54,25 +54,23 @@ an entry of a list. \`EtcdHosts\` has [its own page](hosts-keys.md). \`make sche
     },
     {
       title: "Settings of etcd",
-      introduction: "The guide to [configuration](../configuration.md) explains how these values are checked.",
+      introduction: "The [configuration guide](../configuration.md) explains how these values are validated.",
       keys: ["settings", "extraArgs", "extraEnv"],
     },
     {
       title: "Services",
-      introduction:
-        "See the guides to [access from outside](../access.md) and to [stable addresses for the members](../peers.md).",
+      introduction: "See the guides to [external access](../access.md) and to [stable peer addresses](../peers.md).",
       keys: ["service"],
     },
     {
       title: "Network policy",
-      introduction:
-        "See the guides to [access](../access.md) and to [namespaces that deny all traffic](../namespaces.md).",
+      introduction: "See the guides to [access](../access.md) and to [default-deny namespaces](../namespaces.md).",
       keys: ["networkPolicy"],
     },
     {
       title: "TLS: the source of certificates",
       introduction:
-        "TLS needs exactly one of these four sources. The guide to [certificates](../certificates.md) compares them.",
+        "TLS needs exactly one of these four sources. The [certificates guide](../certificates.md) compares them.",
       keys: ["tls", "tls.issuerRef", "tls.issuer", "tls.ca", "tls.secrets"],
     },
     {
@@ -82,28 +80,29 @@ an entry of a list. \`EtcdHosts\` has [its own page](hosts-keys.md). \`make sche
     },
     {
       title: "TLS: certificates for applications",
-      introduction: "The guide for [clients](../clients.md) shows how an application uses its certificate.",
+      introduction: "The [clients guide](../clients.md) shows how an application uses its certificate.",
       keys: ["tls.clients", "tls.trustBundle"],
     },
     {
       title: "TLS: accepted connections",
-      introduction: "The guide to [security](../security.md) explains whom the two ports admit.",
+      introduction: "The [security guide](../security.md) explains who can connect to the two ports.",
       keys: ["tls.client", "tls.peer", "tls.trustedCAs", "tls.minVersion", "tls.cipherSuites"],
     },
     {
       title: "TLS: rotation and a new CA",
       introduction:
-        "To rotate the CA, raise `tls.issuer.generation` or `tls.ca.generation`. The guide to [TLS](../tls.md) has the steps.",
+        "To rotate the CA, increment `tls.issuer.generation` or `tls.ca.generation`. The [TLS guide](../tls.md) has the steps.",
       keys: ["tls.rotate", "tls.pauseCAChange", "tls.restartPolicy"],
     },
     {
       title: "Authentication and users",
-      introduction: "The guide to [access](../access.md) shows how to turn authentication on while applications run.",
+      introduction:
+        "The [access guide](../access.md) shows how to enable authentication while applications are running.",
       keys: ["auth"],
     },
     {
       title: "Backups",
-      introduction: "The guide to [backups](../backups.md) has an example for each kind of storage.",
+      introduction: "The [backup guide](../backups.md) has an example for each kind of storage.",
       keys: [
         "backup",
         "backup.schedule",
@@ -118,27 +117,28 @@ an entry of a list. \`EtcdHosts\` has [its own page](hosts-keys.md). \`make sche
     {
       title: "Restore and recovery",
       introduction:
-        "These keys are [one-time requests](../requests.md) that delete data. Read the guide to [backups](../backups.md) or [the runbook](../recovery.md) first.",
+        "These keys are [one-time requests](../requests.md) that delete data. Read the [backup guide](../backups.md) or [the runbook](../recovery.md) first.",
       keys: ["backup.restore", "rollout.replace", "rollout.recover"],
     },
     {
       title: "Pods of Jobs",
-      introduction: "You mostly need these keys under [quotas or a service mesh](../namespaces.md).",
+      introduction: "You mostly need these keys with [quotas or a service mesh](../namespaces.md).",
       keys: ["jobs"],
     },
     {
       title: "Monitoring",
-      introduction: "The guide to [monitoring](../monitoring.md) lists the alerts.",
+      introduction: "The [monitoring guide](../monitoring.md) lists the alerts.",
       keys: ["monitoring"],
     },
     {
       title: "Defragmentation",
-      introduction: "The guide to [routine changes](../changes.md) says what clients notice of a defragmentation.",
+      introduction: "The guide to [routine changes](../changes.md) explains how defragmentation affects clients.",
       keys: ["maintenance"],
     },
     {
       title: "Updates",
-      introduction: "The guide to [updates](../updates.md) says what happens when one fails or is interrupted.",
+      introduction:
+        "The guide to [updates](../updates.md) explains what happens when an update fails or is interrupted.",
       keys: [
         "rollout",
         "rollout.restart",
@@ -151,7 +151,7 @@ an entry of a list. \`EtcdHosts\` has [its own page](hosts-keys.md). \`make sche
     {
       title: "Taking over a cluster",
       introduction:
-        "You can [adopt the cluster of another stack](../access.md), or [migrate from another StatefulSet](../migrate.md).",
+        "You can [adopt a cluster from another stack](../access.md), or [migrate from another StatefulSet](../migrate.md).",
       keys: ["adopt", "migrate"],
     },
   ],

@@ -4,48 +4,48 @@ export const HOSTS_OUTLINE: Outline = {
   file: "hosts-keys.md",
   opening: `# Keys of EtcdHosts
 
-These are the arguments of \`EtcdHosts\`. The guide to [hosts](../hosts.md) explains four more: \`ca\`, \`caKey\` and \`certificates\` for your own
-CA or certificates, and \`rootPassword\`. In a key, \`[]\` stands for an entry of a list. \`make schema\` generates this page.`,
+These are the arguments of \`EtcdHosts\`. The [hosts guide](../hosts.md) explains four more: \`ca\`, \`caKey\` and \`certificates\` for your own
+CA or certificates, and \`rootPassword\`. In a key, \`[]\` stands for a list entry. \`make schema\` generates this page.`,
   essentials: {
-    defaults: "Select the recommended defaults. Write `2` for every new cluster.",
+    defaults: "Select the recommended defaults. Set `2` for every new cluster.",
     "hosts[].name": "Name each member.",
-    "hosts[].address": "Say where clients and the other members reach it.",
-    "ssh.user": "Log in as another user than root.",
+    "hosts[].address": "Set the address that clients and peers connect to.",
+    "ssh.user": "Log in as a non-root user.",
     "ssh.privateKeyFile": "Log in with a key file instead of the SSH agent.",
-    binary: "Say where etcd is on the hosts, or have it copied there.",
-    version: "Say which version of etcd that is.",
+    binary: "Set the path of etcd on the hosts, or have it copied there.",
+    version: "Declare the version of that binary.",
     "tls.ca": "Turn TLS on, with a CA that Pulumi creates.",
     "tls.client": "Keep serving plaintext clients while you add or remove TLS, with `alsoPlaintext`.",
     "backup.schedule": "Take snapshots regularly.",
-    adopt: "Take over an etcd that already runs on the hosts.",
-    protect: "Allow `pulumi destroy`, by setting it to `false`.",
+    adopt: "Adopt an etcd that is already running on the hosts.",
+    protect: "Allow `pulumi destroy` by setting it to `false`.",
   },
   sections: [
     {
       title: "The cluster",
       introduction:
-        "The guide to [hosts](../hosts.md) shows how to create a cluster, and another how to [adopt one](../hosts-adoption.md).",
+        "The [hosts guide](../hosts.md) shows how to create a cluster. You can also [adopt an existing cluster](../hosts-adoption.md).",
       keys: ["defaults", "name", "version", "protect", "adopt"],
     },
     {
       title: "SSH",
       introduction:
-        "These settings apply to all hosts. The guide to [hosts](../hosts.md) says what their SSH servers must allow.",
+        "These settings apply to all hosts. The [hosts guide](../hosts.md) says what their SSH servers must allow.",
       keys: ["ssh"],
     },
     {
       title: "Hosts",
-      introduction: "The guide to [hosts](../hosts.md) shows how to add and remove them.",
+      introduction: "The [hosts guide](../hosts.md) shows how to add and remove hosts.",
       keys: ["hosts"],
     },
     {
       title: "Installation",
-      introduction: "The guide to [hosts](../hosts.md) covers existing installations and the install scripts.",
+      introduction: "The [hosts guide](../hosts.md) covers existing installations and the install scripts.",
       keys: ["binary", "dataDir", "configDir", "service", "user", "rollCall"],
     },
     {
       title: "Settings of etcd",
-      introduction: "The guide to [configuration](../configuration.md) explains how these values are checked.",
+      introduction: "The [configuration guide](../configuration.md) explains how these values are validated.",
       keys: ["settings", "extraArgs", "extraEnv"],
     },
     {
@@ -55,7 +55,7 @@ CA or certificates, and \`rootPassword\`. In a key, \`[]\` stands for an entry o
     },
     {
       title: "Backups",
-      introduction: "The guide to [hosts](../hosts.md) explains how they take snapshots.",
+      introduction: "The [hosts guide](../hosts.md) explains how hosts take snapshots.",
       keys: ["backup", "backup.schedule", "backup.directory", "backup.retention", "backup.before"],
     },
     {

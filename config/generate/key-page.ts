@@ -15,25 +15,25 @@ export interface Section {
   title: string;
   /** Links to the guide. */
   introduction: string;
-  /** Each brings the keys below it, unless the outline lists one of those: then it must list them all. */
+  /** Each key includes its nested keys, unless the outline lists any of them: then it must list them all. */
   keys: string[];
 }
 
-/** A key at its place on a page. */
+/** A key and its position on a page. */
 export interface Row {
   key: string;
   node: SchemaNode;
   file: string;
   section: Section;
-  /** The row below which the same inner keys are listed already. */
+  /** An earlier row that already lists the same nested keys. */
   sameAs?: Row | undefined;
 }
 
-/** Fewer keys are quicker to read again than to look up. */
+/** With fewer keys, repeating them reads better than a cross-reference. */
 const LEAST_SHARED_KEYS = 3;
 
 /**
- * The rows of a page in their order. `elsewhere`: rows of another page that it may refer to.
+ * The rows of a page, in order. `elsewhere`: rows of another page that this page may link to.
  *
  * @throws if the outline and the schema do not have the same keys
  */

@@ -5,7 +5,7 @@ import { clusterArgsTypes, hostArgsTypes, issuerArgsTypes } from "./args";
 import { bugsPage } from "./bugs-page";
 import { hostsKeysTable, keysTable } from "./keys";
 
-/** Writes what is made from the config schema: `make schema`. */
+/** Writes the files generated from the config schema: `make schema`. */
 function main(repository: string | undefined): void {
   if (!repository) throw new Error("usage: write REPOSITORY");
   const write = (file: string, text: string) => writeFileSync(join(repository, file), text);

@@ -4,7 +4,7 @@ import { durationSeconds } from "../formats";
 import { SIGN_METHODS } from "../jwt";
 import { GO_DURATION, NOT_EMPTY, OBJECT_NAME } from "./certificate";
 
-/** Keys of other characters are possible in etcd, but nobody writes them into a config. */
+/** etcd allows any bytes in a key, but a config has no use for them. */
 const PRINTABLE: Check<string> = {
   test: (v) => /^[ -~]*$/.test(v),
   rule: "must be printable ASCII",
@@ -13,14 +13,14 @@ const PRINTABLE: Check<string> = {
 
 const NOT_ROOT: Check<string> = {
   test: (v) => v !== "root",
-  rule: "must be another user than root, which etcd:auth.secretName names",
+  rule: "must not be root, which is configured by etcd:auth.secretName",
   fix: "Remove it from the list",
 };
 
 const permission = section({
   prefix: text(PRINTABLE)
     .optional()
-    .describe('The keys that begin with this text. `""` means every key. Each permission needs either this or `key`.'),
+    .describe('A key prefix. `""` matches every key. Each permission needs either this or `key`.'),
   key: text(NOT_EMPTY, PRINTABLE).optional().describe("A single key."),
   access: z
     .enum(["read", "write", "readwrite"])
@@ -33,14 +33,14 @@ const user = section({
   secretName: text(OBJECT_NAME)
     .optional()
     .describe(
-      "Name of a Secret of any type in the cluster's namespace, with `username` and `password` of this user. A changed password is set by the next update, which invalidates the user's tokens. etcd accepts no password for a user that was created without one. By default the user has no password, and presents a client certificate with its name as the common name.",
+      "Name of a Secret of any type in the cluster's namespace, with this user's `username` and `password`. The next update applies a changed password, which invalidates the user's tokens. etcd accepts no password for a user created without one. Default: no password; the user presents a client certificate with its name as the common name.",
     ),
   permissions: list(permission).prefault([]).describe("The keys that the user may read and write. Default: none."),
 });
 
 const SECRET_KEY: Check<string> = {
   test: (v) => /^[\w.-]+$/.test(v),
-  rule: "must be the name of an entry in the Secret: letters, digits and `- _ .`",
+  rule: "must be a key of the Secret: letters, digits and `- _ .`",
   fix: "Write a name such as `jwt-token.pem`, not the private key itself",
 };
 
@@ -53,31 +53,31 @@ const LIFETIME: Check<string> = {
 const jwt = section({
   secretName: text(OBJECT_NAME).describe("Name of a Secret in the cluster's namespace."),
   key: text(SECRET_KEY).describe(
-    "The entry of that Secret that holds the private key in PEM. With an `HS*` method, it holds the shared secret instead.",
+    "The Secret key that holds the PEM private key, or the shared secret for an `HS*` method.",
   ),
-  signMethod: z.enum(SIGN_METHODS).prefault("RS256").describe("The algorithm, which must fit the key."),
+  signMethod: z.enum(SIGN_METHODS).prefault("RS256").describe("Signing algorithm. It must match the key."),
   ttl: text(GO_DURATION, LIFETIME)
     .prefault("5m")
-    .describe("How long a token is valid at most. Using it does not extend that time."),
+    .describe("Maximum lifetime of a token. Using the token does not extend it."),
 });
 
 export const auth = section({
   secretName: text(OBJECT_NAME).describe(
-    "Name of a Secret of any type in the cluster's namespace, with `username` and `password` of a user with the role root. Updates and snapshots sign in as this user, and the password is never stored in the state. Every `auth` section needs this key. If you manage authentication by hand and `tls.client.auth` is `required`, you can leave all of `auth` out, because the cluster's client certificate identifies root. You then need it only to add or remove TLS.",
+    "Name of a Secret of any type in the cluster's namespace, with the `username` and `password` of a user with the root role. Updates and snapshots authenticate as this user. The password is never stored in the state. Required in every `auth` section. If you manage authentication by hand and `tls.client.auth` is `required`, the cluster's client certificate identifies root, so you need `auth` only to add or remove TLS.",
   ),
   enabled: flag()
     .optional()
     .describe(
-      "Whether every client must sign in as a user. `true` creates the user root with the password in the Secret, and the users of `users`, before it turns authentication on. Give all clients their users first. Default: authentication stays as it is.",
+      "Whether clients must authenticate. `true` first creates the root user with the Secret's password and the users in `users`, then enables authentication. Give all clients their credentials first. Default: authentication is left unchanged.",
     ),
   jwt: jwt
     .optional()
     .describe(
-      "Members issue signed tokens for passwords. These survive restarts of members, but become invalid after `ttl`, with another key, and with every change of any user or role. A change restarts the members. Default: etcd's simple tokens, which a member forgets when it restarts.",
+      "Issues JWTs for password logins. They survive member restarts, but become invalid after `ttl`, or when the key or any user or role changes. Changes trigger a rolling restart. Default: etcd's simple tokens, which a member forgets when it restarts.",
     ),
   users: list(user)
     .optional()
     .describe(
-      "Users that updates create and maintain, each with a role of the same name. A user that is removed from the list is deleted, but removing the whole list deletes none. Other users and roles stay as they are.",
+      "Users that updates create and maintain, each with a role of the same name. Removing a user from the list deletes it, but removing the whole list deletes none. Other users and roles are left alone.",
     ),
 });

@@ -9,14 +9,14 @@ import { POSITIVE, QUANTITY } from "./quantity";
 
 const SCHEDULE: Check<string> = {
   test: (v) => longestPause(v) !== undefined,
-  rule: "must be a cron expression with five fields that runs again and again",
+  rule: "must be a recurring cron expression with five fields",
   fix: "Write minute, hour, day, month and weekday, such as `0 3 * * *` for every night at 3:00 UTC",
 };
 
 const COUNT: Check<number> = {
   test: (v) => v >= 1,
   rule: "must be 1 or more",
-  fix: "Write how many snapshots are kept, such as `7`",
+  fix: "Write the number of snapshots to keep, such as `7`",
 };
 
 const AGE: Check<string>[] = [
@@ -28,10 +28,10 @@ const AGE: Check<string>[] = [
   },
 ];
 
-/** A shell reads the name. */
+/** The name is used in a shell script. */
 const SNAPSHOT: Check<string> = {
   test: (v) => /^[\w.-]+\.db(\/[\w.-]+)?$/.test(v),
-  rule: "must be the name of a snapshot, perhaps with `/` and a token",
+  rule: "must be a snapshot name, optionally followed by `/` and a token",
   fix: "Write a name such as `etcd-20260101T030000Z.db`",
 };
 
@@ -40,78 +40,75 @@ const from = section({
     .optional()
     .describe("Name of a PersistentVolumeClaim with snapshots, in the cluster's namespace."),
   s3: bucket.optional().describe("A bucket with snapshots. It cannot be combined with `claim`."),
-  remote: remote.optional().describe("A remote of rclone with snapshots. It cannot be combined with `claim`."),
+  remote: remote.optional().describe("An rclone remote with snapshots. It cannot be combined with `claim`."),
   image: text(IMAGE)
     .optional()
     .describe(
-      "Image that reads the snapshot. It needs a shell, and for `s3` or `remote` also `rclone`. Default: `backup.image` if you have set it, and otherwise BusyBox for a claim, or rclone's image for `s3` and `remote`.",
+      "Image that reads the snapshot. It needs a shell, and for `s3` or `remote` also `rclone`. Default: `backup.image` if set, otherwise BusyBox for a PVC, or rclone's image for `s3` and `remote`.",
     ),
 });
 
 const restore = section({
   snapshot: text(SNAPSHOT).describe(
-    "Name of the snapshot, such as `etcd-20260101T030000Z.db`. A new cluster starts with its data. In a running cluster, the data of all members is replaced, and clients fail meanwhile; the present data is saved as another snapshot first. Each value restores once at most: to restore the same snapshot again, add a token of your choice, such as `etcd-20260101T030000Z.db/again`.",
+    "Name of the snapshot, such as `etcd-20260101T030000Z.db`. A new cluster starts with its data. In a running cluster, the current data is saved as another snapshot and then replaced on all members; client requests fail during the restore. Each value is applied at most once: to restore the same snapshot again, append a token, as in `etcd-20260101T030000Z.db/again`.",
   ),
   discard: flag()
     .optional()
     .describe(
-      "Whether the snapshot is also restored if no member answers. The present data then cannot be saved, and is lost. Default: false.",
+      "Whether to restore even if no member responds. The current data then cannot be saved, and is lost. Default: false.",
     ),
   from: from
     .optional()
     .describe(
-      "Where to find the snapshot if another cluster has taken it. Nothing there is written or deleted. Default: where this cluster keeps its own.",
+      "Where to find a snapshot taken by another cluster. Nothing there is written or deleted. Default: this cluster's backup location.",
     ),
 });
 
-/** Snapshots of the data that are taken by a schedule. */
+/** Scheduled snapshots. */
 export const backup = section({
   schedule: text(SCHEDULE).describe("When snapshots are taken: a cron expression in UTC, such as `0 3 * * *`."),
   retention: section({
     count: wholeNumber(COUNT)
       .optional()
       .meta({
-        description:
-          "How many snapshots are kept. By default, a volume or a host keeps 7, and `s3` or `remote` keeps all.",
+        description: "Number of snapshots to keep. Default: 7 on a volume or a host, and all in `s3` or `remote`.",
         type: ["integer", "string"],
         minimum: 1,
       }),
     age: text(...AGE)
       .optional()
       .describe(
-        "How long snapshots are kept, as a Go duration such as `720h`. The newest three are kept even if they are older. It cannot be combined with `count`.",
+        "How long to keep snapshots, as a Go duration such as `720h`. The newest three are always kept. It cannot be combined with `count`.",
       ),
   })
     .prefault({})
-    .describe("Which snapshots are kept. Older ones are deleted only after a new one was verified."),
+    .describe("Which snapshots to keep. Old snapshots are deleted only after a new one is verified."),
   volume: section({
     claim: text(OBJECT_NAME)
       .optional()
       .describe(
-        "Name of an existing PersistentVolumeClaim in the cluster's namespace. Default: one is created, `<name>-backups`.",
+        "Name of an existing PersistentVolumeClaim in the cluster's namespace. Default: a new PVC named `<name>-backups`.",
       ),
     size: text(QUANTITY, POSITIVE)
       .optional()
       .describe(
-        "Size of the volume that is created. It can be raised if the StorageClass allows that. Default: room for two snapshots more than are kept, each as large as `settings.quota` allows, and at least 16Gi; that is 20Gi with the other defaults. An existing volume keeps its size. In YAML for GitOps, the default is always 16Gi.",
+        "Size of the new volume. You can increase it if the StorageClass allows expansion. Default: space for the retained snapshots plus two, each the size of `settings.quota`, and at least 16Gi; that is 20Gi with the other defaults. An existing volume keeps its size. In GitOps YAML, the default is always 16Gi.",
       ),
     class: text({ ...OBJECT_NAME, test: (v) => v === "" || isDnsSubdomain(v) })
       .optional()
       .describe(
-        'StorageClass of the volume that is created. Default: the default class of the Kubernetes cluster. `""` means no class. It cannot be changed once the volume exists.',
+        'StorageClass of the new volume. Default: the default StorageClass. `""` means no class. It cannot be changed once the volume exists.',
       ),
   })
     .prefault({})
     .describe("The volume for the snapshots. `pulumi destroy` keeps it."),
   s3: bucket
     .optional()
-    .describe(
-      "A bucket for the snapshots, in S3 or in storage with the same API. It cannot be combined with `volume`.",
-    ),
+    .describe("An S3 or S3-compatible bucket for the snapshots. It cannot be combined with `volume`."),
   remote: remote
     .optional()
     .describe(
-      "Any other storage that rclone knows, such as GCS or Azure Blob, also with encryption. It cannot be combined with `volume`.",
+      "Any other storage that rclone supports, such as GCS or Azure Blob, optionally encrypted. It cannot be combined with `volume`.",
     ),
   before: flag()
     .optional()
@@ -122,6 +119,6 @@ export const backup = section({
   image: text(IMAGE)
     .optional()
     .describe(
-      `Image that checks new snapshots and deletes old ones. It needs a shell and the usual tools, which etcd's own image lacks. For \`s3\` or \`remote\`, it also needs \`rclone\`. Default: ${DEFAULT_BACKUP.image}. With \`s3\` or \`remote\`, it is ${DEFAULT_BACKUP.s3Image}.`,
+      `Image that checks new snapshots and deletes old ones. It needs a shell and the usual tools, which etcd's own image lacks. For \`s3\` or \`remote\`, it also needs \`rclone\`. Default: ${DEFAULT_BACKUP.image}, or ${DEFAULT_BACKUP.s3Image} with \`s3\` or \`remote\`.`,
     ),
 });

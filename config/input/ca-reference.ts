@@ -4,7 +4,7 @@ import { OBJECT_NAME } from "./certificate";
 const OBJECT_KEY: Check<string> = {
   test: (v) => /^[-._a-zA-Z0-9]{1,253}$/.test(v) && v !== "." && v !== "..",
   rule: "must be a key of a ConfigMap or Secret: letters, digits, `-`, `_` and `.`",
-  fix: "Write the key as the object has it, such as `ca.crt`",
+  fix: "Write the key as it appears in the object, such as `ca.crt`",
 };
 
 /** CA certificates in a ConfigMap or Secret. */

@@ -49,7 +49,7 @@ export const NOT_EMPTY: Check<string> = {
 export const OBJECT_NAME: Check<string> = {
   test: isDnsSubdomain,
   rule: "must be a DNS subdomain: lower-case letters, digits, `-` and `.`, at most 253 characters",
-  fix: "Write the name that the object has in its metadata",
+  fix: "Write the object's metadata.name",
 };
 
 export function dnsLabel(fix: string): Check<string> {
@@ -66,7 +66,7 @@ export const GO_DURATION: Check<string> = {
   fix: "Write days as hours, such as `2160h` for 90 days",
 };
 
-/** A Go duration; `minimum` is one, too. */
+/** A Go duration of at least `minimum`. */
 export function duration(minimum: string) {
   return text(GO_DURATION, {
     test: (v) => durationSeconds(v)! >= durationSeconds(minimum)!,
@@ -79,13 +79,13 @@ export function duration(minimum: string) {
 export const COMMON_NAME: Check<string> = {
   test: (v) => v.trim() !== "" && Buffer.byteLength(v) <= 64,
   rule: "must be 1 to 64 bytes long",
-  fix: "Shorten it; put additional names into dnsNames",
+  fix: "Shorten it; put additional names in dnsNames",
 };
 
 export const issuerRef = section({
   apiGroup: text(OBJECT_NAME)
     .prefault(CERT_MANAGER_GROUP)
-    .describe("API group of the issuer. Any other group than cert-manager's names an external issuer."),
+    .describe("API group of the issuer. Any group other than cert-manager's means an external issuer."),
   kind: text(NOT_EMPTY)
     .prefault("Issuer")
     .describe("`Issuer` (in the cluster's namespace) or `ClusterIssuer`. External issuers may be of any kind."),
@@ -109,21 +109,21 @@ const algorithm = z.enum(["RSA", "ECDSA", "Ed25519"]);
 const keySize = wholeNumber()
   .optional()
   .describe(
-    "Size of the key in bits. RSA takes 2048 to 8192, and ECDSA takes 256, 384 or 521. Leave it out for Ed25519. Default: 2048 for RSA, and 256 for ECDSA.",
+    "Key size in bits: 2048 to 8192 for RSA, and 256, 384 or 521 for ECDSA. Omit it for Ed25519. Default: 2048 for RSA, 256 for ECDSA.",
   );
 
 const privateKey = section({
-  algorithm: algorithm.prefault("RSA").describe("Algorithm of the key. Changing it reissues the certificate."),
+  algorithm: algorithm.prefault("RSA").describe("Key algorithm. Changing it reissues the certificate."),
   size: keySize,
   encoding: z
     .enum(["PKCS1", "PKCS8"])
     .optional()
     .describe(
-      "Format of the private key, `PKCS1` or `PKCS8`. Ed25519 always uses `PKCS8`. Default: `PKCS1`, but `defaults: 2` selects `PKCS8` for the certificates of `tls.clients`.",
+      "Private key encoding, `PKCS1` or `PKCS8`. Ed25519 always uses `PKCS8`. Default: `PKCS1`, but `defaults: 2` selects `PKCS8` for the certificates of `tls.clients`.",
     ),
   rotationPolicy: z.enum(["Always", "Never"]).optional().meta({
     description:
-      "With `Always`, every new certificate gets a new key. With `Never`, the key is kept, and its algorithm and size cannot be changed. It cannot be set with `tls.ca`, which keeps a key until `tls.rotate`, the algorithm or the size changes.",
+      "With `Always`, every new certificate gets a new key. With `Never`, the key is reused, and its algorithm and size cannot be changed. It cannot be set with `tls.ca`, which keeps a key until `tls.rotate`, the algorithm or the size changes.",
     default: "Always",
   }),
 });
@@ -136,24 +136,22 @@ export const certificate = section({
     ),
   issuerRef: issuerRef
     .optional()
-    .describe(
-      "The cert-manager issuer of this certificate. It can be set only together with `tls.issuerRef`, which is its default.",
-    ),
+    .describe("The cert-manager issuer for this certificate. Requires `tls.issuerRef`, which is also the default."),
   sameAs: z
     .enum(["server"])
     .optional()
     .describe(
-      "Set it to `server` to let the administrator use the server's certificate instead of a separate one. Only the alias `client` accepts it.",
+      "Set it to `server` to let the administrator use the server's certificate instead of a separate one. Valid only for the `client` alias.",
     ),
   secretName: text(OBJECT_NAME)
     .optional()
     .describe(
-      "Secret for the certificate. Each certificate needs its own. Default: `<name>-<alias>-cert`. With `tls.ca`, it is `<name>-<alias>-own-cert`.",
+      "Secret for the certificate. Each certificate needs its own. Default: `<name>-<alias>-cert`, or `<name>-<alias>-own-cert` with `tls.ca`.",
     ),
   commonName: text(COMMON_NAME)
     .optional()
     .describe(
-      "Common name (CN) of the subject, at most 64 bytes. etcd's authentication takes the CN of a client certificate as the user name. Default: the name of the client Service for `server`, that of the headless Service for `peer`, `root` for `client`, and the alias for `metrics-exporter`.",
+      "Common name (CN) of the subject, at most 64 bytes. etcd uses a client certificate's CN as the user name. Default: the client Service's name for `server`, the headless Service's name for `peer`, `root` for `client`, and the alias for `metrics-exporter`.",
     ),
   subject: subject.optional().describe("Fields of the subject other than the common name."),
   duration: duration("1h")
@@ -164,13 +162,13 @@ export const certificate = section({
   renewBefore: duration("5m")
     .optional()
     .describe(
-      "How long before its expiry the certificate is renewed, as a Go duration: at least 5m, and less than the lifetime. Default: a third of the lifetime.",
+      "How long before expiry the certificate is renewed, as a Go duration: at least 5m, and less than the lifetime. Default: a third of the lifetime.",
     ),
   dnsNames: list(
     text({
       test: (v) => isCertificateDnsName(v.toLowerCase()),
       rule: "must be a DNS name; only its first label may be `*`",
-      fix: "Write a name such as `etcd.example.org` or `*.example.org`; put IP addresses into ipAddresses",
+      fix: "Write a name such as `etcd.example.org` or `*.example.org`; put IP addresses in ipAddresses",
     }),
   )
     .optional()
@@ -179,7 +177,7 @@ export const certificate = section({
     text({
       test: (v) => canonicalIp(v) !== undefined,
       rule: "must be an IP address",
-      fix: "Write an address such as `10.32.0.1` or `fd00::1`; put names into dnsNames",
+      fix: "Write an address such as `10.32.0.1` or `fd00::1`; put names in dnsNames",
     }),
   )
     .optional()
@@ -192,10 +190,10 @@ export const certificate = section({
     .optional()
     .describe("URIs to add to the subject alternative names."),
   emailAddresses: list(
-    text({ test: isEmail, rule: "must be an e-mail address", fix: "Write an address such as `etcd@example.org`" }),
+    text({ test: isEmail, rule: "must be an email address", fix: "Write an address such as `etcd@example.org`" }),
   )
     .optional()
-    .describe("E-mail addresses to add to the subject alternative names. They cannot be set with `tls.ca`."),
+    .describe("Email addresses to add to the subject alternative names. Not allowed with `tls.ca`."),
   privateKey: privateKey.optional().describe("The certificate's key."),
   usages: list(z.enum(USAGES))
     .optional()
@@ -207,17 +205,17 @@ const leafKeys = certificate.out.shape;
 /** An entry of `tls.clients`. */
 export const application = section({
   name: text(
-    dnsLabel("Write a name such as `orders`. If etcd's user has another name, put that into commonName"),
-  ).describe("Name of the application. The output `clientSecretNames` lists its Secret under this name."),
+    dnsLabel("Write a name such as `orders`. If the etcd user has a different name, set it in commonName"),
+  ).describe("Name of the application. The `clientSecretNames` output lists its Secret under this name."),
   secretName: text(OBJECT_NAME)
     .optional()
     .describe(
-      "Secret for the certificate. Default: `<name>-client-<application>-cert`. With `tls.ca`, it is `<name>-client-<application>-own-cert`.",
+      "Secret for the certificate. Default: `<name>-client-<application>-cert`, or `<name>-client-<application>-own-cert` with `tls.ca`.",
     ),
   commonName: text({ ...COMMON_NAME, test: (v) => v === "" || COMMON_NAME.test(v) })
     .optional()
     .describe(
-      'Common name (CN) of the subject, which etcd takes as the user of `auth.users`. `""` leaves it out, as clients of the HTTP gateway need with authentication. Default: the `name` of the application, to which `tls.qualifiedNamesOnly` adds a suffix.',
+      'Common name (CN) of the subject, which etcd uses as the user name (see `auth.users`). `""` omits it, which HTTP gateway clients need when authentication is on. Default: the application\'s `name`, to which `tls.qualifiedNamesOnly` adds a suffix.',
     ),
   subject: leafKeys.subject,
   duration: leafKeys.duration,
@@ -229,7 +227,7 @@ export const application = section({
 
 /** The key of a CA. */
 export const caKey = section({
-  algorithm: algorithm.prefault("ECDSA").describe("Algorithm of the key."),
+  algorithm: algorithm.prefault("ECDSA").describe("Key algorithm."),
   size: keySize,
 }).prefault({});
 
@@ -240,7 +238,7 @@ export const generation = wholeNumber({
 })
   .prefault(1)
   .describe(
-    "A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed.",
+    "Changing it rotates the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed.",
   );
 
 export type CertificateInput = z.output<typeof certificate>;

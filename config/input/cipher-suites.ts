@@ -10,7 +10,7 @@ const CIPHERS = [
   "AES_256_CBC_SHA",
 ];
 
-/** Go's suites for TLS 1.2, by the names that etcd accepts. Without the suites that Go calls insecure. */
+/** Go's suites for TLS 1.2, by the names that etcd accepts. Excludes the suites that Go marks insecure. */
 export const CIPHER_SUITES: readonly string[] = KEY_EXCHANGES.flatMap((exchange) =>
   CIPHERS.map((cipher) => `TLS_${exchange}_WITH_${cipher}`),
 );
@@ -35,7 +35,7 @@ export const CIPHER_SUITE: Check<string>[] = [
   },
   {
     test: (suite) => CIPHER_SUITES.includes(suite),
-    rule: "must be a cipher suite in Go's names",
+    rule: "must be the Go name of a cipher suite",
     fix: mostSimilar,
   },
 ];

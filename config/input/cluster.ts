@@ -37,7 +37,7 @@ const CLUSTER_NAME: Check<string>[] = [
 const VERSION: Check<string>[] = [
   {
     test: (v) => semver(v) !== undefined,
-    rule: "must be a version of etcd, without a leading v",
+    rule: "must be an etcd version, without a leading v",
     fix: `Write major.minor.patch, such as \`${DEFAULT_VERSION}\``,
   },
   {
@@ -74,7 +74,7 @@ const TIMEOUT: Check<string>[] = [
 
 export const REPLACED: Check<string> = {
   test: (v) => /^[^\s/]+(\/\S+)?$/.test(v),
-  rule: "must be the name of a member, or its name, `/` and a token",
+  rule: "must be a member name, optionally followed by `/` and a token",
   fix: "Write it as `etcd-1` or `etcd-1/2026-01-01`",
 };
 
@@ -99,61 +99,61 @@ const workload = z.preprocess(
       .enum(["StatefulSet", "PetSet"])
       .prefault("StatefulSet")
       .describe(
-        "`StatefulSet` (works in any Kubernetes cluster) or `PetSet` of apps.k8s.appscode.com/v1, whose controller must be installed.",
+        "`StatefulSet` works in any Kubernetes cluster. `PetSet` (apps.k8s.appscode.com/v1) requires the PetSet controller.",
       ),
     podPlacementPolicy: text(OBJECT_NAME)
       .optional()
-      .describe("Name of the PlacementPolicy of a PetSet. A StatefulSet cannot have one. Default: `default`."),
+      .describe("Name of the PetSet's PlacementPolicy. Not allowed with a StatefulSet. Default: `default`."),
   }),
 );
 
-/** How updates are carried out, on Kubernetes and on hosts. */
+/** Update settings, on Kubernetes and on hosts. */
 export const rolloutFields = {
   stepTimeout: text(...TIMEOUT)
     .prefault("5m")
     .describe(
-      "How long one step may take, such as the restart of a member or the checks before it, as a Go duration. After that time the update fails and names the reason, and the next update continues from there. Work on a large database gets more time.",
+      "Timeout for one step, such as a member restart or the checks before it, as a Go duration. On timeout the update fails with the reason, and the next update resumes from there. Steps on a large database get more time.",
     ),
   issueTimeout: text(...TIMEOUT)
     .optional()
     .describe(
-      "How long an update waits for cert-manager to issue a certificate, as a Go duration. Raise it if a person approves the requests. Default: `stepTimeout`.",
+      "How long an update waits for cert-manager to issue a certificate, as a Go duration. Increase it if requests need manual approval. Default: `stepTimeout`.",
     ),
   lockTimeout: text(...TIMEOUT)
     .optional()
     .describe(
-      "How long an update waits for another update of the same cluster to end, as a Go duration. A value below 30s counts as 30s. Default: `stepTimeout`.",
+      "How long an update waits for another update of the same cluster to finish, as a Go duration. Values below 30s count as 30s. Default: `stepTimeout`.",
     ),
   restart: scalar(NOT_EMPTY)
     .optional()
     .describe(
-      "A token of your choice, such as a date. Each new value restarts the members one at a time, without any other change. Removing the token restarts them, too.",
+      "An arbitrary token, such as a date. Changing or removing it triggers a rolling restart without any other change.",
     ),
 };
 
-/** The keys of the stack config. Defaults that depend on other keys are not filled in yet. */
+/** The keys of the stack config. Defaults that depend on other keys are applied later. */
 export const clusterConfig = z.strictObject({
   defaults: defaultsKey(
-    "It leaves only the Service in the output `endpoints`, keeps an hour of history, prefers a separate zone for each member, admits only members on the peer port, and gives applications PKCS#8 keys. It also sets `pod.liveness` to `process`, and adds the shutdown delay to YAML for GitOps.",
+    "It lists only the Service in the `endpoints` output, keeps an hour of history, prefers a separate zone for each member, accepts only members on the peer port, and gives applications PKCS#8 keys. It also sets `pod.liveness` to `process`, and adds the shutdown delay to GitOps YAML.",
   ),
   name: text(...CLUSTER_NAME)
     .prefault("etcd")
     .describe(
-      "Name of the cluster, its workload and its client Service. It must be a DNS label of at most 52 characters, and cannot be changed once the cluster runs.",
+      "Name of the cluster, its workload and its client Service. It must be a DNS label of at most 52 characters, and cannot be changed after creation.",
     ),
   namespace: text(dnsLabel("Choose a namespace such as `etcd`"))
     .prefault("etcd")
-    .describe("Namespace of the cluster. It cannot be changed once the cluster runs."),
+    .describe("Namespace of the cluster. It cannot be changed after creation."),
   createNamespace: flag()
     .optional()
     .describe(
-      "Whether to create the namespace. An existing namespace that this cluster's stack did not create is refused. `pulumi destroy` keeps the namespace, with the members' volumes in it. It cannot go from true back to false. Default: true, unless `namespace` is an Output, is `default`, or begins with `kube-`.",
+      "Whether to create the namespace. An existing namespace that this cluster's stack did not create is rejected. `pulumi destroy` keeps the namespace and the members' volumes in it. It cannot be changed from true to false. Default: true, unless `namespace` is an Output, is `default`, or starts with `kube-`.",
     ),
   replicas: wholeNumber(...REPLICAS)
     .prefault(3)
     .meta({
       description:
-        "Number of members: 1, 3, 5 or 7. Even numbers are accepted with a warning, because the additional member does not let the cluster survive more failures. A change adds or removes members one at a time. The other members do not restart, unless `tls.restartPolicy` is `Always`.",
+        "Number of members: 1, 3, 5 or 7. An even number causes a warning, because the extra member adds no fault tolerance. Changing it adds or removes members one at a time. The other members do not restart unless `tls.restartPolicy` is `Always`.",
       type: ["integer", "string"],
       minimum: 1,
       maximum: MAX_REPLICAS,
@@ -161,12 +161,12 @@ export const clusterConfig = z.strictObject({
   version: text(...VERSION)
     .optional()
     .describe(
-      `Version of etcd, 3.5.11 or later. Changing it restarts the members one at a time, and an update can move up or down by one minor release at most. Default: the version in the image's tag. Without an image, a new cluster gets ${DEFAULT_VERSION}, and a running one keeps its version when the package is upgraded.`,
+      `etcd version, 3.5.11 or later. Changing it triggers a rolling restart. An update can upgrade or downgrade by at most one minor version. Default: the version in the image tag. Without an image, a new cluster gets ${DEFAULT_VERSION}, and an existing cluster keeps its version when you upgrade the package.`,
     ),
   image: text({ ...IMAGE, fix: `Write repository:tag, such as \`quay.io/coreos/etcd:v${DEFAULT_VERSION}\`` })
     .optional()
     .describe(
-      "Image of the members. It must contain /usr/local/bin/etcd. Snapshots, restores and recoveries also need `etcdctl` and `etcdutl` in it. Default: `quay.io/coreos/etcd:v<version>`.",
+      "Container image for the members. It must contain /usr/local/bin/etcd. Snapshots, restores and recoveries also need `etcdctl` and `etcdutl`. Default: `quay.io/coreos/etcd:v<version>`.",
     ),
   imagePullPolicy: z
     .enum(["IfNotPresent", "Always", "Never"])
@@ -174,158 +174,154 @@ export const clusterConfig = z.strictObject({
     .describe("When the kubelet pulls the image."),
   workload: workload.prefault({}).meta({
     description:
-      "The Kubernetes object that runs the members. It cannot be changed once the cluster runs. `PetSet` is short for `{ kind: PetSet }`.",
+      "The Kubernetes object that runs the members. It cannot be changed after creation. `PetSet` is shorthand for `{ kind: PetSet }`.",
     type: ["object", "string"],
   }),
   storage: section({
     size: text(QUANTITY, POSITIVE)
       .prefault("8Gi")
       .describe(
-        "Size of each member's volume, as a Kubernetes quantity. It can be raised if the StorageClass allows that: the volumes grow while the members run.",
+        "Size of each member's volume, as a Kubernetes quantity. You can increase it if the StorageClass allows expansion: the volumes are expanded online.",
       ),
     class: text({ ...OBJECT_NAME, test: (v) => v === "" || isDnsSubdomain(v) })
       .optional()
       .describe(
-        'StorageClass of the members\' volumes. Default: the default class of the Kubernetes cluster. `""` means no class. If it changes, one member after the other gets a new volume and copies the data of the others.',
+        'StorageClass of the members\' volumes. Default: the default StorageClass. `""` means no class. Changing it gives each member a new volume, one at a time, and the member resyncs from its peers.',
       ),
     labels: labels()
       .optional()
       .describe(
-        "Additional labels of the members' PersistentVolumeClaims, for example for cost reports. Changing them restarts no member.",
+        "Additional labels for the members' PVCs, such as for cost reports. Changing them does not restart members.",
       ),
     annotations: annotations()
       .optional()
       .describe(
-        "Additional annotations of the members' PersistentVolumeClaims, for example for backup tools. Changing them restarts no member.",
+        "Additional annotations for the members' PVCs, such as for backup tools. Changing them does not restart members.",
       ),
   })
     .prefault({})
     .describe("The members' volumes. `pulumi destroy` keeps them."),
   resources: section({
     requests: quantities().describe(
-      "Resources that are reserved for each member. Default: cpu 100m and memory 256Mi. If you set only `limits`, that default does not apply, and Kubernetes requests as much as the limits.",
+      "Resource requests for each member. Default: cpu 100m and memory 256Mi. If you set only `limits`, Kubernetes uses the limits as requests instead.",
     ),
-    limits: quantities().describe("Maximum resources of each member. Default: no limit."),
+    limits: quantities().describe("Resource limits for each member. Default: no limit."),
   })
     .prefault({})
-    .describe("CPU and memory of each member, as in a container's `resources`."),
+    .describe("CPU and memory for each member, as in a container's `resources`."),
   commonMetadata: commonMetadata
     .optional()
     .describe(
-      "Labels and annotations of every Kubernetes object that pulumi-etcd creates, including pods, claims, Jobs and temporary objects. Keys for one kind of object, such as `pod.labels`, take precedence. A change that reaches the pods restarts the members one at a time. It reissues no certificate.",
+      "Labels and annotations for every Kubernetes object that pulumi-etcd creates, including pods, PVCs, Jobs and temporary objects. More specific keys, such as `pod.labels`, take precedence. A change that affects the pods triggers a rolling restart. Certificates are not reissued.",
     ),
-  pod: pod
-    .optional()
-    .describe("Placement of the members' pods, and additions to them. Changes restart the members one at a time."),
+  pod: pod.optional().describe("Scheduling and customization of the members' pods. Changes trigger a rolling restart."),
   jobs: jobs
     .optional()
     .describe(
-      "Resources, metadata and placement of the pods that take and restore snapshots. Changing it restarts no member.",
+      "Resources, metadata and scheduling of the pods that take and restore snapshots. Changing it does not restart members.",
     ),
   service: service
     .optional()
     .describe(
-      "Settings of the Services through which clients and members connect. Changing them restarts no member, with one exception that `stablePeers` describes.",
+      "The Services that clients and members connect to. Changes do not restart members, except as described for `stablePeers`.",
     ),
   networkPolicy: networkPolicy
     .optional()
     .describe(
-      "Creates a NetworkPolicy that limits who may connect to the members. `networkPolicy: {}` uses every default. Default: no NetworkPolicy, because one would cut off clients that it does not list. Changing it restarts no member.",
+      "Creates a NetworkPolicy that restricts access to the members. `networkPolicy: {}` uses the defaults. Default: no NetworkPolicy, because it would block unlisted clients. Changing it does not restart members.",
     ),
   monitoring: monitoring
     .optional()
-    .describe(
-      "Lets Prometheus collect the members' metrics and raise alerts. Of these keys, only `monitoring.tls` restarts the members.",
-    ),
+    .describe("Prometheus scraping and alerts. Of these keys, only `monitoring.tls` restarts the members."),
   backup: backup
     .optional()
     .describe(
-      "Creates a CronJob that takes snapshots of the data, verifies them and keeps them in a volume, an S3 bucket or a remote of rclone. Changing it restarts no member, except that `restore` stops them all.",
+      "Creates a CronJob that takes snapshots, verifies them and stores them in a volume, an S3 bucket or an rclone remote. Changing it does not restart members, except that `restore` stops them all.",
     ),
   clusterDomain: text({
     test: (v) => isDnsSubdomain(v),
-    rule: "must be a DNS name without a dot at the end",
+    rule: "must be a DNS name without a trailing dot",
     fix: "Write the DNS domain of the Kubernetes cluster, such as `cluster.local`",
   })
     .prefault("cluster.local")
     .describe(
-      "DNS domain of the Kubernetes cluster. It cannot be changed once the cluster runs, because it is part of the members' addresses.",
+      "DNS domain of the Kubernetes cluster. It cannot be changed after creation, because it is part of the members' addresses.",
     ),
   settings: settings
     .optional()
     .describe(
-      "Settings of etcd itself. Each one becomes a flag, under the name that your version of etcd uses. Changing one restarts the members one at a time.",
+      "etcd settings. Each is passed as the matching flag for your etcd version. Changes trigger a rolling restart.",
     ),
   extraArgs: mapOf(check(z.string(), ...FLAG_NAME), scalar())
     .prefault({})
     .describe(
-      "Additional etcd flags without their leading dashes, such as `max-learners`, for everything that `settings` lacks. Changing one restarts the members one at a time.",
+      "Additional etcd flags without leading dashes, such as `max-learners`, for anything that `settings` does not cover. Changes trigger a rolling restart.",
     ),
   extraEnv: list(
     section({
-      name: text(...ENV_NAME).describe("Name of the variable. etcd's own variables (ETCD_*) are refused."),
+      name: text(...ENV_NAME).describe("Name of the variable. etcd's own variables (ETCD_*) are rejected."),
       value: scalar().describe("Value of the variable. It is stored as plain text, so do not put secrets here."),
     }),
   )
     .prefault([])
     .describe(
-      "Additional environment variables of the members, such as GOGC or GOMEMLIMIT. Changing one restarts the members one at a time.",
+      "Additional environment variables for the members, such as GOGC or GOMEMLIMIT. Changes trigger a rolling restart.",
     ),
   tls: tls.optional().meta({
     description:
-      "TLS for client and peer connections. Without it, both are plaintext. TLS can be added, changed and removed while the cluster runs.",
+      "TLS for client and peer connections. Without it, both are plaintext. TLS can be added, changed and removed on a running cluster.",
     type: ["object", "null"],
   }),
   auth: auth
     .optional()
     .describe(
-      "Manages etcd's own authentication, and names the user with which updates sign in. Changing `auth.jwt` restarts the members one at a time, but the other keys restart no member. Without `auth`, updates send no password, and with TLS the cluster's client certificate identifies them as root.",
+      "Manages etcd authentication, and sets the user that updates authenticate as. Only changes to `auth.jwt` trigger a rolling restart. Without `auth`, updates send no password, and with TLS the cluster's client certificate identifies them as root.",
     ),
-  maintenance: maintenance
-    .optional()
-    .describe("Compacts and defragments the members' databases. No member restarts for that."),
+  maintenance: maintenance.optional().describe("Compacts and defragments the members' databases, without restarts."),
   protect: flag()
     .prefault(true)
     .describe(
-      "Whether Pulumi refuses to delete or replace the workload, its headless Service and the namespace that the stack has created. Before `pulumi destroy`, set this to false and run `pulumi up`. Changing it restarts no member.",
+      "Whether Pulumi refuses to delete or replace the workload, its headless Service and the namespace that the stack created. Before `pulumi destroy`, set this to false and run `pulumi up`. Changing it does not restart members.",
     ),
   adopt: text(NOT_EMPTY)
     .optional()
     .describe(
-      "Takes over a running cluster from another stack. Set it to the owner that the error message names, or only to that owner's ID. The preview shows the takeover. The key has no effect once this stack owns the cluster.",
+      "Adopts a running cluster from another stack. Set it to the owner named in the error message, or just the owner's ID. The preview shows the adoption. The key has no effect once this stack owns the cluster.",
     ),
   migrate: section({
-    statefulSet: text(OBJECT_NAME).describe("Name of the StatefulSet that runs the etcd, in the cluster's namespace."),
+    statefulSet: text(OBJECT_NAME).describe(
+      "Name of the StatefulSet that runs the old etcd, in the cluster's namespace.",
+    ),
     removeOld: flag()
       .optional()
       .describe(
-        "Whether the members of that StatefulSet leave the cluster, and their pods are deleted. Their volumes are kept. Set it once no client uses these members any more. Default: false.",
+        "Whether to remove the old StatefulSet's members from the cluster and delete their pods. Their volumes are kept. Set it once no clients use the old members. Default: false.",
       ),
   })
     .optional()
     .describe(
-      "Takes over the etcd of another StatefulSet, such as that of a chart, without a pause: the members of a new cluster join it and copy its data. Clients can use old and new members until you set `removeOld`. It cannot be added to a cluster that already runs.",
+      "Migrates etcd from another StatefulSet, such as a Helm chart's, without downtime: the new members join the old cluster and replicate its data. Clients can use old and new members until you set `removeOld`. It cannot be added to an existing cluster.",
     ),
   rollout: section({
     ...rolloutFields,
     skipChecks: list(z.enum(CHECK_NAMES))
       .optional()
       .describe(
-        "Predictions about the members' pods that only warn, where they would otherwise refuse the update. `admission` checks that policies admit the pods, and includes `quota` for ResourceQuotas and `objects` for the objects that the pods name. `nodes` checks that a node can take each pod, `placementPolicy` the rules of a PetSet, `eviction` the disruption budgets, `features` that Kubernetes supports the pods' fields, and `diskSpace` that a volume has room for a defragmentation. Without these checks, an update may stop a member whose next pod cannot start.",
+        "Preflight checks that only warn instead of failing the update. `admission` checks that policies admit the pods, and includes `quota` (ResourceQuotas) and `objects` (objects that the pods reference). `nodes` checks that each pod fits on a node, `placementPolicy` the PetSet's rules, `eviction` the disruption budgets, `features` that Kubernetes supports the pods' fields, and `diskSpace` that a volume has enough free space to defragment. If you skip a check, an update may stop a member whose new pod cannot start.",
       ),
     replace: text(REPLACED)
       .optional()
       .describe(
-        "Replaces one member whose data is lost or damaged. Set it to the member's name, such as `etcd-1`. The member is removed, its volume is deleted, and it joins again with a copy of the others' data. Each new value replaces the member once: to replace it again, add a token of your choice, such as `etcd-1/2026-01-01`. All other members must be healthy.",
+        "Replaces one member whose data is lost or damaged. Set it to the member's name, such as `etcd-1`. The member is removed, its volume is deleted, and it rejoins and resyncs from its peers. Each value is applied once: to repeat the replacement, append a token, as in `etcd-1/2026-01-01`. All other members must be healthy.",
       ),
     recover: text(REPLACED)
       .optional()
       .describe(
-        "Recovers a cluster that has lost more than half of its volumes. Set it to the name of the member whose data you want to keep, such as `etcd-1`. Writes that only the lost members had are lost. The data is copied and verified first. Then every member gets a new volume, and the old ones are deleted, including that of this member. Each new value does this once: to do it again, add a token of your choice, such as `etcd-1/2026-01-01`.",
+        "Recovers a cluster that has lost more than half of its volumes. Set it to the name of the member whose data you want to keep, such as `etcd-1`. Writes that reached only the lost members are lost. The data is copied and verified first. Then every member, including this one, gets a new volume, and the old volumes are deleted. Each value is applied once: to repeat the recovery, append a token, as in `etcd-1/2026-01-01`.",
       ),
   })
     .prefault({})
-    .describe("How updates are carried out."),
+    .describe("How updates are applied."),
 });
 
 export type ClusterConfig = z.output<typeof clusterConfig>;

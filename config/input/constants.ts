@@ -1,6 +1,6 @@
 import type { ClientTlsSpec, TlsSpec } from "../types";
 
-/** For a new stack. Running ones keep their default in the state, and YAML has `STATELESS_VERSION`. */
+/** For new stacks. Existing stacks keep their default in the state, and YAML uses `STATELESS_VERSION`. */
 export const DEFAULT_VERSION = "3.7.5";
 
 export const DEFAULT_SERVICE_TYPE = "ClusterIP";
@@ -8,7 +8,7 @@ export const DEFAULT_SERVICE_TYPE = "ClusterIP";
 export const DEFAULT_CLIENT = { auth: "required", alsoPlaintext: false } as const satisfies ClientTlsSpec;
 export const DEFAULT_RESTART: TlsSpec["restartPolicy"] = "IfRequired";
 
-/** Defaults that depend on other keys of the section `backup`. */
+/** Defaults that depend on other keys of the `backup` section. */
 export const DEFAULT_BACKUP = {
   count: 7,
   size: "16Gi",
@@ -18,7 +18,7 @@ export const DEFAULT_BACKUP = {
 
 export const CERT_MANAGER_GROUP = "cert-manager.io";
 
-/** Keyword of the JSON schema: the value's type in the Kubernetes API, with its group unless that is `core.v1`. */
+/** JSON schema keyword: the value's type in the Kubernetes API, with its group unless that is `core.v1`. */
 export const KUBERNETES_TYPE = "x-kubernetes-type";
 
 export const MAX_REPLICAS = 7;

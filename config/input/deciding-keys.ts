@@ -1,4 +1,4 @@
-/** Keys of the components that decide which resources exist. Pulumi must know their values when the program runs. */
+/** Component keys that determine which resources exist. Pulumi must know their values when the program runs. */
 const DECIDING = [
   /^(defaults|name|replicas|createNamespace|protect|adopt)$/,
   /^workload(\.kind)?$/,
@@ -6,7 +6,7 @@ const DECIDING = [
   /^(networkPolicy(\.egress)?|monitoring(\.(podMonitor|rules))?)$/,
   /^auth(\.(enabled|users))?$/,
   /^backup(\.s3|\.remote|\.volume(\.claim)?)?$/,
-  // Of `EtcdHosts`: the hosts and their names. The other keys of a host may be Outputs.
+  // For `EtcdHosts`: the hosts and their names. The other keys of a host may be Outputs.
   /^hosts(\[\d+\](\.name)?)?$/,
   /^certificates$/,
   /^tls$/,

@@ -11,7 +11,7 @@ import { CERTIFICATES, tls as clusterTls } from "./tls";
 
 const MEMBER_NAME: Check<string> = {
   test: isDnsSubdomain,
-  rule: "must be a DNS name, because the member's certificates are verified for it",
+  rule: "must be a DNS name, because the member's certificates are verified against it",
   fix: "Write the host's name, such as `controller-0` or `etcd-1.example.org`",
 };
 
@@ -47,7 +47,7 @@ const UNIT: Check<string> = {
 
 const SYSTEM_USER: Check<string> = {
   test: (v) => /^[a-z_][a-z0-9_-]{0,31}$/.test(v),
-  rule: "must be the name of a user",
+  rule: "must be a user name",
   fix: "Write a name such as `etcd`",
 };
 
@@ -61,57 +61,53 @@ const HOST_KEY: Check<string> = {
   test: (v) =>
     /^SHA256:[A-Za-z0-9+/]{43}=?$/.test(v) || /^(ssh|ecdsa)-[a-z0-9-]+ AAAA[A-Za-z0-9+/]+=*( .*)?\n?$/.test(v),
   rule: "must be a fingerprint (`SHA256:...`) or a public key (`ssh-ed25519 AAAA...`)",
-  fix: "Write what `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` prints on the host itself",
+  fix: "Run `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` on the host and copy the fingerprint",
 };
 
 const SHA256: Check<string> = {
   test: (v) => /^[0-9a-f]{64}$/.test(v),
   rule: "must be a SHA-256 digest of 64 hexadecimal digits",
-  fix: "Write what `sha256sum etcd` prints",
+  fix: "Run `sha256sum etcd` and copy the digest",
 };
 
 const hostKey = text(HOST_KEY)
   .optional()
-  .describe("The host's own key, as a fingerprint or a public key. Default: the key in `knownHosts`.");
+  .describe("The SSH host key, as a fingerprint or a public key. Default: the key in `knownHosts`.");
 
 const jumpHost = section({
   host: text(ADDRESS).describe("Address of the jump host."),
-  port: wholeNumber(PORT).optional().describe("Port of its SSH server. Default: 22."),
-  user: text({ ...SYSTEM_USER, fix: "Write the user for the SSH login" })
+  port: wholeNumber(PORT).optional().describe("SSH port of the jump host. Default: 22."),
+  user: text({ ...SYSTEM_USER, fix: "Write the SSH user name" })
     .optional()
-    .describe(
-      "User for the login on the jump host, which needs no privileges there. Default: `user` of the host behind it.",
-    ),
+    .describe("SSH user on the jump host. It needs no privileges. Default: the target host's `user`."),
   privateKeyFile: text(LOCAL_PATH)
     .optional()
-    .describe("Path of the key for the jump host. Default: `privateKeyFile` of the host behind it, or the agent."),
+    .describe("Path of the key for the jump host. Default: the target host's `privateKeyFile`, or the SSH agent."),
   knownHosts: text(LOCAL_PATH)
     .optional()
-    .describe("Path of a known_hosts file with the jump host's key. Default: `knownHosts` of the host behind it."),
+    .describe("Path of a known_hosts file with the jump host's key. Default: the target host's `knownHosts`."),
   hostKey,
 });
 
 /** SSH settings, for all hosts or for a single one. The defaults are filled in after the two are merged. */
 const sshFields = {
-  user: text({ ...SYSTEM_USER, fix: "Write the user for the SSH login" })
+  user: text({ ...SYSTEM_USER, fix: "Write the SSH user name" })
     .optional()
-    .describe("User for the SSH login. Any other user than root needs permission to run `sudo -n`. Default: `root`."),
+    .describe("SSH user. A non-root user needs permission to run `sudo -n`. Default: `root`."),
   port: wholeNumber(PORT).optional().describe("Port of the SSH server. Default: 22."),
   privateKeyFile: text(LOCAL_PATH)
     .optional()
     .describe(
-      "Path of an OpenSSH private key without a passphrase, on the machine that runs Pulumi. The file is read when needed, and never stored. Default: the keys of the agent behind SSH_AUTH_SOCK.",
+      "Path of an OpenSSH private key without a passphrase, on the machine that runs Pulumi. The file is read when needed, and never stored. Default: the SSH agent at SSH_AUTH_SOCK.",
     ),
   knownHosts: text(LOCAL_PATH)
     .optional()
     .describe(
-      "Path of a known_hosts file with the hosts' keys. Hosts that are not in the file are refused. Default: `~/.ssh/known_hosts`.",
+      "Path of a known_hosts file with the hosts' keys. Unknown hosts are rejected. Default: `~/.ssh/known_hosts`.",
     ),
   jumpHost: jumpHost
     .optional()
-    .describe(
-      "SSH server through which the hosts are reached, like `ssh -J`. It must allow TCP forwarding. Default: none, the hosts are reached directly.",
-    ),
+    .describe("SSH jump host, as in `ssh -J`. It must allow TCP forwarding. Default: connect directly."),
 };
 
 const host = section({
@@ -126,13 +122,11 @@ const host = section({
     hostKey,
   })
     .prefault({})
-    .describe(
-      "SSH settings of this host that differ from the common `ssh`. A key that you leave out here takes its value from there, and has its default only if both lack it.",
-    ),
+    .describe("Per-host overrides of the top-level `ssh` settings. A key's default applies only if neither sets it."),
   gone: flag()
     .optional()
     .describe(
-      "Declares that the machine is lost for good, so that `pulumi destroy` goes on without it. As long as it is set, updates change no host.",
+      "Marks the machine as permanently lost, so that `pulumi destroy` skips it. While it is set, updates do not change any host.",
     ),
 });
 
@@ -148,11 +142,11 @@ const peerOnHosts = section({
   membersOnly: peer
     .unwrap()
     .out.shape.membersOnly.describe(
-      "Whether port 2380 admits only members, instead of every certificate from a trusted CA. Default: false. `defaults: 2` turns it on with `tls.ca`, unless `adopt` is `true`, clients share the server's certificate, or `extraArgs` restricts the peers.",
+      "Whether port 2380 accepts only members, rather than any certificate from a trusted CA. Default: false. `defaults: 2` turns it on with `tls.ca`, unless `adopt` is `true`, clients share the server's certificate, or `extraArgs` restricts the peers.",
     ),
 })
   .optional()
-  .describe("Whom members admit on port 2380.");
+  .describe("Access control for port 2380.");
 
 const clientOnHosts = section({
   ...client.unwrap().out.shape,
@@ -160,7 +154,7 @@ const clientOnHosts = section({
     .enum(["required", "verify", "none"])
     .prefault(DEFAULT_CLIENT.auth)
     .describe(
-      "With `required`, clients need a certificate from a trusted CA, whose common name is their user. With `verify`, they need one too, but it names no user, so clients of the HTTP gateway can sign in with a password whatever their common name. With `none`, any client can connect.",
+      "With `required`, clients need a certificate from a trusted CA, whose common name is their user. With `verify`, the certificate is required but does not identify a user, so HTTP gateway clients can log in with a password regardless of their common name. With `none`, any client can connect.",
     ),
   plaintextOnLoopback: flag()
     .optional()
@@ -175,7 +169,7 @@ const clients = list(
   section({
     name: applicationKeys.name.describe("Name of the application, which you pass to `client()`."),
     commonName: applicationKeys.commonName.describe(
-      'Common name (CN) of the subject, which etcd takes as the user. `""` leaves it out, as clients of the HTTP gateway need with authentication, unless `tls.client.auth` is `verify`. Default: the `name` of the application.',
+      'Common name (CN) of the subject, which etcd uses as the user name. `""` omits it, which HTTP gateway clients need when authentication is on, unless `tls.client.auth` is `verify`. Default: the application\'s `name`.',
     ),
     subject: applicationKeys.subject,
     duration: applicationKeys.duration,
@@ -185,7 +179,7 @@ const clients = list(
 )
   .optional()
   .describe(
-    "A client certificate for each application, which `client(name).files()` returns. It needs `tls.ca` or `caKey`. Adding one restarts no member.",
+    "A client certificate for each application, which `client(name).files()` returns. Requires `tls.ca` or `caKey`. Adding one does not restart members.",
   );
 
 const qualifiedNamesOnly = flag()
@@ -195,26 +189,26 @@ const qualifiedNamesOnly = flag()
   );
 const { name, version, settings, extraArgs, extraEnv, maintenance } = clusterConfig.shape;
 
-const trustedCAs = list(section({ pem: text(...CERTIFICATES).describe("CA certificates in PEM, without keys.") }))
+const trustedCAs = list(section({ pem: text(...CERTIFICATES).describe("PEM CA certificates, without keys.") }))
   .prefault([])
   .describe(
-    "Additional CAs that members accept, such as that of clients from another PKI. It needs `tls.ca` or `caKey`. With your own certificates, add these CAs to the argument `ca` instead.",
+    "Additional CAs that members trust, such as for clients from another PKI. Requires `tls.ca` or `caKey`. With your own certificates, add these CAs to the `ca` argument instead.",
   );
 
 const rollout = section({
   ...rolloutFields,
   issueTimeout: rolloutFields.issueTimeout.describe(
-    "Limits the wait for cert-manager on Kubernetes. Hosts accept the key, but do not need it.",
+    "Timeout for cert-manager on Kubernetes. The key is accepted but not needed on hosts.",
   ),
   replace: text(REPLACED)
     .optional()
     .describe(
-      "Replaces one member whose data is lost or damaged, or whose host gets another `address`. Set it to the member's name, such as `etcd-1`. The member is removed, the data on its host is deleted, and it joins again with a copy of the others' data. Each value is carried out once. To repeat it, add a token of your choice, such as `etcd-1/2026-01-01`. All other members must be healthy.",
+      "Replaces one member whose data is lost or damaged, or whose host gets a new `address`. Set it to the member's name, such as `etcd-1`. The member is removed, the data on its host is deleted, and it rejoins and resyncs from its peers. Each value is applied once: to repeat it, append a token, as in `etcd-1/2026-01-01`. All other members must be healthy.",
     ),
   recover: text(REPLACED)
     .optional()
     .describe(
-      "Recovers a cluster that has lost its quorum for good. Set it to the name of the member whose data you want to keep, such as `etcd-1`. Writes that only the lost members had are lost. The other hosts may get new addresses with it. It needs `etcdutl` next to etcd. Each value is carried out once. To repeat it, add a token of your choice, such as `etcd-1/2026-01-01`.",
+      "Recovers a cluster that has permanently lost quorum. Set it to the name of the member whose data you want to keep, such as `etcd-1`. Writes that reached only the lost members are lost. The other hosts may get new addresses in the same update. Requires `etcdutl` next to etcd. Each value is applied once: to repeat it, append a token, as in `etcd-1/2026-01-01`.",
     ),
 });
 
@@ -225,39 +219,39 @@ const backup = section({
   schedule,
   directory: text(FOLDER)
     .prefault("/var/backups/etcd")
-    .describe("Folder in which each host keeps the snapshots of its member. `pulumi destroy` keeps them."),
+    .describe("Directory where each host stores its member's snapshots. `pulumi destroy` keeps them."),
   retention,
   before: before.describe(
     "Whether an update takes a snapshot before it restarts members for a TLS change or a new etcd version. If the snapshot fails, no member is restarted. Default: false.",
   ),
   restore: section({ snapshot, discard })
     .optional()
-    .describe("Restores a snapshot that is in `directory` on one of the hosts."),
+    .describe("Restores a snapshot from `directory` on one of the hosts."),
 });
 
-/** The keys of `EtcdHosts`, apart from the certificates that the program provides. */
+/** The keys of `EtcdHosts`, except for the certificates that the program supplies. */
 export const hostsConfig = z.strictObject({
   defaults: defaultsKey(
-    "It keeps an hour of history and turns `protect` on. With `tls.ca`, it also admits only members on the peer port.",
+    "It keeps an hour of history and turns `protect` on. With `tls.ca`, it also accepts only members on the peer port.",
   ),
   name: name.describe(
-    "Name of the cluster. It must be a DNS label of at most 52 characters, and cannot be changed once the cluster runs.",
+    "Name of the cluster. It must be a DNS label of at most 52 characters, and cannot be changed after creation.",
   ),
   version: version.describe(
-    `Version of the etcd in \`binary\`, 3.5.11 or later. It installs nothing, but selects the flags and the steps of an upgrade, which can move by one minor release at most. Default: ${DEFAULT_VERSION} for a new cluster. A running one keeps its version when the package is upgraded.`,
+    `Version of the etcd in \`binary\`, 3.5.11 or later. It installs nothing, but determines the flags and the upgrade steps. An update can move by at most one minor version. Default: ${DEFAULT_VERSION} for a new cluster. An existing cluster keeps its version when you upgrade the package.`,
   ),
   settings,
   extraArgs,
   extraEnv,
   maintenance,
-  rollout: rollout.prefault({}).describe("How updates are carried out."),
+  rollout: rollout.prefault({}).describe("How updates are applied."),
   backup: backup
     .optional()
     .describe(
-      "Installs a systemd timer on every host that takes snapshots and verifies them. It needs `etcdctl` and `etcdutl` next to etcd. Changing it restarts no member, except that `restore` stops them all.",
+      "Installs a systemd timer on every host that takes and verifies snapshots. Requires `etcdctl` and `etcdutl` next to etcd. Changing it does not restart members, except that `restore` stops them all.",
     ),
   hosts: list(host, HOSTS).describe(
-    "The hosts, one for each member. An update can add hosts or remove some, and restarts no other member for that. A new `address` needs `rollout.replace`. Their order cannot be changed.",
+    "The hosts, one for each member. Adding or removing hosts does not restart the other members. A new `address` requires `rollout.replace`. The order cannot be changed.",
   ),
   ssh: section(sshFields).prefault({}).describe("How to reach the hosts."),
   binary: section({
@@ -269,26 +263,22 @@ export const hostsConfig = z.strictObject({
       .describe("Path of an etcd binary on the machine that runs Pulumi. It is copied to the hosts."),
     sha256: text(SHA256)
       .optional()
-      .describe(
-        "SHA-256 digest of `file`, which you must set together with it. A new digest restarts the members one at a time.",
-      ),
+      .describe("SHA-256 digest of `file`. The two must be set together. A new digest triggers a rolling restart."),
   })
     .prefault({})
     .describe("The etcd binary."),
   dataDir: text(FOLDER)
     .prefault("/var/lib/etcd")
-    .describe("etcd's data directory. It cannot be changed once the cluster runs."),
+    .describe("etcd's data directory. It cannot be changed after creation."),
   configDir: text(FOLDER)
     .prefault("/etc/etcd")
-    .describe("Folder for the certificates on the hosts. It cannot be changed once the cluster runs."),
-  service: text(UNIT)
-    .prefault("etcd")
-    .describe("Name of the systemd unit. It cannot be changed once the cluster runs."),
+    .describe("Certificate directory on the hosts. It cannot be changed after creation."),
+  service: text(UNIT).prefault("etcd").describe("Name of the systemd unit. It cannot be changed after creation."),
   adopt: text()
     .optional()
     .meta({
       description:
-        "`true` takes over the etcd that runs on the hosts already, set up by hand or by a package: it keeps its data and its members. The ID of an owner, as the preview names it, takes a cluster from another stack or a lost state. Remove the key afterwards: while it is `true`, `defaults: 2` does not turn on `tls.peer.membersOnly`.",
+        "`true` adopts an etcd already running on the hosts, installed by hand or from a package, and keeps its data and members. An owner ID, as shown in the preview, adopts a cluster from another stack or a lost state. Remove the key afterwards: while it is `true`, `defaults: 2` does not turn on `tls.peer.membersOnly`.",
       type: ["boolean", "string"],
     }),
   protect: flag()
@@ -299,27 +289,25 @@ export const hostsConfig = z.strictObject({
   discardData: text()
     .optional()
     .describe(
-      "Lets a cluster begin empty after all hosts have lost their data. The preview prints the value, which works only once.",
+      "Lets a cluster start empty after all hosts have lost their data. The preview prints the value, which works only once.",
     ),
   rollCall: flag()
     .optional()
     .describe(
-      "Whether `installScripts` and `cloudInits` start a new cluster only if all hosts confirm that they have no data. A change rewrites both outputs, which may replace machines. Default: `true`, but `false` in a stack that a release without this key has created.",
+      "Whether `installScripts` and `cloudInits` start a new cluster only if all hosts confirm that they have no data. A change rewrites both outputs, which may replace machines. Default: `true`, or `false` in a stack created by a release without this key.",
     ),
   user: text(SYSTEM_USER)
     .prefault("etcd")
-    .describe(
-      "System user that etcd runs as. It is created if it is missing. Changing it restarts the members one at a time.",
-    ),
+    .describe("System user that etcd runs as. It is created if missing. Changing it triggers a rolling restart."),
   // Without `ca`, the program provides the certificates.
   tls: section({
     ca,
     certificates: certificates.describe(
-      "Settings of individual certificates of `tls.ca` or `caKey`. Each alias may appear once. The keys `issuerRef`, `emailAddresses` and `privateKey.rotationPolicy` are refused, because they need cert-manager.",
+      "Overrides for individual certificates issued by `tls.ca` or `caKey`. Each alias may appear once. `issuerRef`, `emailAddresses` and `privateKey.rotationPolicy` are rejected, because they require cert-manager.",
     ),
     qualifiedNamesOnly,
     rotate: rotate.describe(
-      "A token of your choice, such as a date. Each new value reissues every certificate once, and so does removing the token. It needs `tls.ca` or `caKey`, and TLS must be on already.",
+      "An arbitrary token, such as a date. Changing or removing it reissues every certificate once. Requires `tls.ca` or `caKey`, and TLS must already be on.",
     ),
     clients,
     pauseCAChange,
@@ -332,7 +320,7 @@ export const hostsConfig = z.strictObject({
     .optional()
     .meta({
       description:
-        "TLS for client and peer connections, with the cluster's own CA or with certificates that the program provides. Without it, both are plaintext.",
+        "TLS for client and peer connections, with the cluster's own CA or with certificates that the program supplies. Without it, both are plaintext.",
       type: ["object", "null"],
     }),
 });

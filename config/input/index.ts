@@ -12,7 +12,7 @@ export type { SchemaNode } from "./json-schema";
 export { type ListedLeaf, listedLeaves } from "./listed";
 export type { CaInput, TlsInput } from "./tls";
 
-/** Loaded on first use: building them takes a third of a second, and the providers get specs that are parsed already. */
+/** Loaded lazily: building the schemas takes a third of a second, and providers get already parsed specs. */
 export function schemas(): typeof all {
   return require("./schemas") as typeof all;
 }

@@ -7,10 +7,10 @@ const settings = {
   commonName: text(COMMON_NAME)
     .optional()
     .describe(
-      "Common name (CN) of the CA's subject, at most 64 bytes. Default: the issuer's name followed by `CA`. From generation 2 on, the generation is added.",
+      "Common name (CN) of the CA's subject, at most 64 bytes. Default: the issuer's name followed by `CA`. From generation 2 on, the generation is appended.",
     ),
   subject: subject.optional().describe("Fields of the CA's subject other than the common name."),
-  privateKey: caKey.describe("The CA's key, which cert-manager keeps in a Secret and never replaces."),
+  privateKey: caKey.describe("The CA's key, which cert-manager keeps in a Secret and never rotates."),
   duration: duration("1h")
     .prefault("87600h")
     .describe("Lifetime of the CA as a Go duration. cert-manager renews it with the same key."),
@@ -20,7 +20,7 @@ const settings = {
   issuerRef: issuerRef
     .optional()
     .describe(
-      "An existing issuer that signs the CA. Members then trust the root of that issuer. Default: the CA signs itself.",
+      "An existing issuer that signs the CA. Members then trust that issuer's root. Default: the CA is self-signed.",
     ),
 };
 
@@ -39,16 +39,16 @@ export const issuerConfig = z.strictObject({
   namespace: text(LABEL)
     .optional()
     .describe(
-      "An existing namespace. An Issuer needs that of its clusters. A ClusterIssuer needs cert-manager's cluster resource namespace, by default `cert-manager`.",
+      "An existing namespace. An Issuer must be in its clusters' namespace, and a ClusterIssuer in cert-manager's cluster resource namespace, by default `cert-manager`.",
     ),
   kind: z
     .enum(["Issuer", "ClusterIssuer"])
     .prefault("Issuer")
-    .describe("With a ClusterIssuer, everybody who may create a Certificate in any namespace gets one of this CA."),
+    .describe("With a ClusterIssuer, anyone who can create a Certificate in any namespace can get one from this CA."),
   commonMetadata: commonMetadata
     .optional()
     .describe(
-      "Labels and annotations of the issuers, the CA's Certificate and its Secret. Changing them keeps the CA.",
+      "Labels and annotations for the issuers, the CA's Certificate and its Secret. Changing them keeps the CA.",
     ),
   ...settings,
 });

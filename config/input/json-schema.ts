@@ -15,7 +15,7 @@ export function schemaOf(schema: z.ZodType): SchemaNode {
   return z.toJSONSchema(schema, { io: "input", override: ({ jsonSchema }) => withoutNoise(jsonSchema) }) as SchemaNode;
 }
 
-/** Removes empty defaults, and the limits that zod gives to every integer. */
+/** Removes empty defaults, and the limits that zod adds to every integer. */
 function withoutNoise(node: z.core.JSONSchema.BaseSchema): void {
   if (["{}", "[]"].includes(JSON.stringify(node.default))) delete node.default;
   if (node.minimum === Number.MIN_SAFE_INTEGER) delete node.minimum;
@@ -39,7 +39,7 @@ export function jsonSchema(): Record<string, unknown> {
       config: {
         type: "object",
         properties: Object.fromEntries(names.map((name) => [`etcd:${name}`, properties[name]])),
-        // Unknown keys are errors only in the namespace `etcd`, not in others such as `kubernetes:context`.
+        // Unknown keys are errors only in the `etcd` namespace, not in others such as `kubernetes:context`.
         patternProperties: { [`^etcd:(?!(${names.join("|")})$)`]: false },
       },
     },

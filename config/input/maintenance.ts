@@ -9,7 +9,7 @@ const NOT_NEGATIVE: Check<number> = {
   fix: "Write a number of revisions such as `1000`; 0 keeps no history",
 };
 
-/** A database is never without free pages, so a smaller share would defragment in every update. */
+/** A database always has some free pages, so a lower percentage would defragment on every update. */
 const SHARE: Check<number> = {
   test: (v) => v >= 10 && v <= 99,
   rule: "must be from 10 to 99",
@@ -27,20 +27,18 @@ const withoutPercentSign = (value: unknown): unknown => (typeof value === "strin
 const defragmentAbove = section({
   freePercent: z
     .preprocess(withoutPercentSign, wholeNumber(SHARE))
-    .describe(
-      "Share of the database that must be free, from 10 to 99, such as `50`. You must set it if you use `defragmentAbove`.",
-    ),
+    .describe("Percentage of the database that must be free space, from 10 to 99, such as `50`. Required."),
   minSize: scalar(FILE_SIZE)
     .default("100Mi")
-    .describe("Smaller databases are left alone. The size is that of the file, with its free space. Default: 100Mi."),
+    .describe("Smaller databases are left alone. This is the file size, including free space. Default: 100Mi."),
 });
 
-/** The key reads as if it took a number. */
+/** The key's name suggests that it takes a number. */
 function refuseBareShare(value: unknown, context: z.RefinementCtx): unknown {
   const found = fromJson(value);
   // `pulumi config rm` of both keys leaves an empty map.
   if (typeof found === "object") return Object.keys(found ?? {}).length > 0 ? value : undefined;
-  const fix = "Write the share under the key freePercent, such as `{ freePercent: 50, minSize: 100Mi }`";
+  const fix = "Write the percentage under the freePercent key, such as `{ freePercent: 50, minSize: 100Mi }`";
   context.addIssue({ code: "custom", message: "must be a map", params: { fix } });
   return value;
 }
@@ -49,17 +47,17 @@ export const maintenance = section({
   defragment: scalar(NOT_EMPTY)
     .optional()
     .describe(
-      "A token of your choice, such as a date. Each new value compacts the history and then defragments the members, one at a time and the leader last, which returns free space to their volumes. If the alarm NOSPACE is raised, it is disarmed afterwards. Removing the token does nothing.",
+      "An arbitrary token, such as a date. Each new value compacts the history and then defragments the members, one at a time and the leader last, which returns free space to their volumes. An active NOSPACE alarm is disarmed afterwards. Removing the token does nothing.",
     ),
   defragmentAbove: z
     .preprocess(refuseBareShare, defragmentAbove.optional())
     .optional()
     .describe(
-      "Every update defragments the members whose databases have more free space than `freePercent`, one at a time. It compacts no history, waits for a later update while a member is down, and leaves out members without disk space for a second copy of the database.",
+      "Every update defragments the members whose databases have more free space than `freePercent`, one at a time. It does not compact, is postponed to a later update while a member is down, and skips members without disk space for a second copy of the database.",
     ),
   keepRevisions: wholeNumber(NOT_NEGATIVE)
     .optional()
     .describe(
-      "Number of revisions that `defragment` keeps as history, for clients that continue a watch. Default: 1000, or 0 while the alarm NOSPACE is raised.",
+      "Number of revisions that `defragment` keeps as history, for clients that resume a watch. Default: 1000, or 0 while the NOSPACE alarm is active.",
     ),
 });

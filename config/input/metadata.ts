@@ -5,13 +5,13 @@ import { isDnsSubdomain } from "../formats";
 /** A qualified name, as in Kubernetes: an optional DNS domain and `/`, then a name. */
 const LABEL_KEY: Check<string> = {
   test: (v) => /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/.test(v),
-  rule: "must be the name of a label or annotation",
+  rule: "must be a valid label or annotation name",
   fix: "Write a name such as `team` or `example.org/team`",
 };
 
 const LABEL_VALUE: Check<string> = {
   test: (v) => /^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$/.test(v),
-  rule: "must be the value of a label: at most 63 letters, digits and `- _ .`",
+  rule: "must be a label value: at most 63 letters, digits and `- _ .`",
   fix: "Use an annotation for longer text",
 };
 
@@ -36,7 +36,7 @@ export const annotations = () => mapOf(check(z.string(), LABEL_KEY, NOT_OWN), sc
 /** Labels that a node must have. */
 export const nodeLabels = () => mapOf(check(z.string(), LABEL_KEY), scalar(LABEL_VALUE));
 
-/** cert-manager refuses its own annotations in `secretTemplate`, except this one. */
+/** cert-manager rejects its own annotations in `secretTemplate`, except this one. */
 const NOT_MANAGING: Check<string> = {
   test: (v) =>
     !/^(pulumi-etcd|(controller\.)?cert-manager\.io)\//.test(v) || v === "cert-manager.io/allow-direct-injection",
@@ -48,11 +48,11 @@ const NOT_MANAGING: Check<string> = {
 export const metadataKeys = (object: string) => ({
   labels: mapOf(check(z.string(), LABEL_KEY, NOT_SELECTING, NOT_MANAGING), scalar(LABEL_VALUE))
     .optional()
-    .describe(`Additional labels of ${object}. Changing them reissues nothing and restarts no member.`),
+    .describe(`Additional labels for ${object}. Changing them causes no reissue or restart.`),
   annotations: mapOf(check(z.string(), LABEL_KEY, NOT_MANAGING), scalar())
     .optional()
     .describe(
-      `Additional annotations of ${object}, for example for a replicator or Reloader. Changing them reissues nothing and restarts no member.`,
+      `Additional annotations for ${object}, such as for a replicator or Reloader. Changing them causes no reissue or restart.`,
     ),
 });
 
@@ -70,10 +70,10 @@ const NOT_STEERING: Check<string> = {
   fix: "Choose another name, or set it for one kind of object, as with etcd:service.annotations",
 };
 
-/** Kubernetes allows 256 KiB. A claim has the annotations twice, and other tools need room as well. */
+/** Kubernetes allows 256 KiB. A PVC carries the annotations twice, and other tools need space too. */
 const FITS_EVERYWHERE: Check<Record<string, string>> = {
   test: (all) => Buffer.byteLength(JSON.stringify(all)) <= 32 * 1024,
-  rule: "must have at most 32 KiB in total",
+  rule: "must not exceed 32 KiB in total",
   fix: "Shorten the values",
 };
 
@@ -81,8 +81,8 @@ const commonName = (): z.ZodString =>
   check(z.string(), LABEL_KEY, VALID_PREFIX, NOT_SELECTING, NOT_MANAGING, NOT_STEERING);
 
 export const commonMetadata = section({
-  labels: mapOf(commonName(), scalar(LABEL_VALUE)).optional().describe("Labels of every object."),
+  labels: mapOf(commonName(), scalar(LABEL_VALUE)).optional().describe("Labels for every object."),
   annotations: check(mapOf(commonName(), scalar()), FITS_EVERYWHERE)
     .optional()
-    .describe("Annotations of every object."),
+    .describe("Annotations for every object."),
 });

@@ -3,30 +3,30 @@ import { labels } from "./metadata";
 
 const INTERVAL: Check<string> = {
   test: (v) => v !== "" && /^(\d+h)?(\d+m)?(\d+s)?(\d+ms)?$/.test(v),
-  rule: "must be a duration of Prometheus, in whole numbers",
+  rule: "must be a Prometheus duration, in whole numbers",
   fix: "Write a duration such as `30s` or `1m`",
 };
 
-/** What makes a monitoring system read the members' metrics, and alert. */
+/** Metrics scraping and alerts. */
 export const monitoring = section({
   tls: flag()
     .optional()
     .describe(
-      "Whether members also serve their metrics over TLS, on port 2382, with the server certificate and the rules for clients of port 2379. The PodMonitor then uses this port, with the certificate `metrics-exporter`. It needs `tls`. Changing it restarts the members one at a time. Default: false.",
+      "Whether members also serve their metrics over TLS, on port 2382, with the server certificate and the same client rules as port 2379. The PodMonitor then uses this port, with the `metrics-exporter` certificate. Requires `tls`. Changing it triggers a rolling restart. Default: false.",
     ),
   podMonitor: section({
-    labels: labels().optional().describe("Additional labels, by which your Prometheus selects its PodMonitors."),
-    interval: text(INTERVAL).optional().describe("How often the metrics are read. Default: that of your Prometheus."),
+    labels: labels().optional().describe("Additional labels, to match your Prometheus's PodMonitor selector."),
+    interval: text(INTERVAL).optional().describe("Scrape interval. Default: Prometheus's global interval."),
   })
     .optional()
     .describe(
-      "Creates a PodMonitor (monitoring.coreos.com/v1) for the members' metrics. `podMonitor: {}` uses every default. The Prometheus Operator must be installed.",
+      "Creates a PodMonitor (monitoring.coreos.com/v1) for the members' metrics. `podMonitor: {}` uses the defaults. The Prometheus Operator must be installed.",
     ),
   rules: section({
-    labels: labels().optional().describe("Additional labels, by which your Prometheus selects its rules."),
+    labels: labels().optional().describe("Additional labels, to match your Prometheus's rule selector."),
   })
     .optional()
     .describe(
-      "Creates a PrometheusRule (monitoring.coreos.com/v1) with alerts. `rules: {}` uses every default. It needs `podMonitor`.",
+      "Creates a PrometheusRule (monitoring.coreos.com/v1) with alerts. `rules: {}` uses the defaults. Requires `podMonitor`.",
     ),
 });

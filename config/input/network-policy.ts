@@ -1,7 +1,7 @@
 import { type Check, check, list, section } from "../fields";
 import { kubernetesObject } from "./pod";
 
-/** The API server refuses other peers; one without any field would be refused, too. */
+/** The API server rejects any other peer, including an empty one. */
 const PEER: Check<Record<string, unknown>> = {
   test: (v) => {
     const fields = Object.keys(v);
@@ -19,12 +19,12 @@ const egress = section({
   dns: peerList()
     .optional()
     .describe(
-      "The DNS servers, as in a NetworkPolicy's `to`. Default: every destination on the ports 53 and 5353, which includes caches on the nodes.",
+      "The DNS servers, as in a NetworkPolicy's `to`. Default: any destination on ports 53 and 5353, which includes node-local caches.",
     ),
   storage: peerList()
     .optional()
     .describe(
-      "Where Jobs may connect to for `backup.s3` or `backup.remote`, on any port. Include the service that grants their credentials. Default: every destination.",
+      "Destinations that Jobs may reach for `backup.s3` or `backup.remote`, on any port. Include the service that issues their credentials. Default: any destination.",
     ),
 });
 
@@ -39,6 +39,6 @@ export const networkPolicy = section({
   egress: egress
     .optional()
     .describe(
-      "Allows the outgoing connections that members and Jobs need, for a namespace that denies all traffic. In a namespace without such a policy, it blocks every other outgoing connection of these pods. `egress: {}` uses every default. By default, the NetworkPolicy does not cover outgoing connections.",
+      "Allows the egress that members and Jobs need, for a default-deny namespace. In any other namespace, it blocks all other egress from these pods. `egress: {}` uses the defaults. By default, the NetworkPolicy does not cover egress.",
     ),
 });

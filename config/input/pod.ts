@@ -5,15 +5,15 @@ import { KUBERNETES_TYPE } from "./constants";
 import { annotations, labels, nodeLabels } from "./metadata";
 import { QUANTITY } from "./quantity";
 
-/** An object of the Kubernetes API. It is passed on as it is, and the API server validates it. */
+/** A Kubernetes API object. It is passed through unchanged, and the API server validates it. */
 export const kubernetesObject = (type: string) =>
   z.preprocess(fromJson, z.record(z.string(), z.unknown())).meta({ [KUBERNETES_TYPE]: type });
 
-/** Additions to the members' pods, by the names that they have in the Kubernetes API. */
+/** Additions to the members' pods, named as in the Kubernetes API. */
 export const pod = section({
-  labels: labels().optional().describe("Additional labels of the pods."),
-  annotations: annotations().optional().describe("Additional annotations of the pods."),
-  nodeSelector: nodeLabels().optional().describe("Labels of the nodes on which members may run."),
+  labels: labels().optional().describe("Additional labels for the pods."),
+  annotations: annotations().optional().describe("Additional annotations for the pods."),
+  nodeSelector: nodeLabels().optional().describe("Node selector for the members."),
   affinity: kubernetesObject("Affinity")
     .optional()
     .describe(
@@ -22,13 +22,13 @@ export const pod = section({
   topologySpreadConstraints: list(kubernetesObject("TopologySpreadConstraint"))
     .optional()
     .describe(
-      "How members are spread over zones or nodes. A constraint without a `labelSelector` selects the members of this cluster. There are no constraints by default, but with `defaults: 2` members prefer separate zones. Set `[]` to turn that off.",
+      "How members are spread over zones or nodes. A constraint without a `labelSelector` selects the members of this cluster. Default: none, but with `defaults: 2` members prefer separate zones. Set `[]` to turn that off.",
     ),
-  tolerations: list(kubernetesObject("Toleration")).optional().describe("Taints of nodes that members tolerate."),
+  tolerations: list(kubernetesObject("Toleration")).optional().describe("Tolerations for the members."),
   priorityClassName: text(OBJECT_NAME).optional().describe("Name of the PriorityClass."),
   imagePullSecrets: list(section({ name: text(OBJECT_NAME).describe("Name of a Secret in the cluster's namespace.") }))
     .optional()
-    .describe("Secrets with which the kubelet pulls the images."),
+    .describe("Secrets for pulling the images."),
   serviceAccountName: text(OBJECT_NAME).optional().describe("Name of the ServiceAccount. Default: `default`."),
   automountServiceAccountToken: flag()
     .optional()
@@ -36,13 +36,13 @@ export const pod = section({
   securityContext: kubernetesObject("PodSecurityContext")
     .optional()
     .describe(
-      "Security context of the pods. Its fields replace those of the default, which fits the Pod Security Standard `restricted`. `null` removes a field, for platforms that assign user and group themselves.",
+      "Security context of the pods. Its fields override the defaults, which meet the `restricted` Pod Security Standard. `null` removes a field, for platforms that assign the user and group themselves.",
     ),
   liveness: z
     .enum(["read", "process", "leader"])
     .optional()
     .describe(
-      "What the liveness probe checks: that the member can `read` its database, only that its `process` answers, or that it has a `leader`. The last frees the clients of a member that is cut off, but also restarts the survivors of a lost quorum. A member cannot read while it is defragmented, so with `read` or `leader` Kubernetes kills it after 2 minutes of that. The default is `process` with `defaults: 2`, and for a new cluster that Pulumi creates. Otherwise a running cluster keeps its probe, and YAML for GitOps gets `read`.",
+      "What the liveness probe checks: that the member can `read` its database, only that its `process` responds, or that it has a `leader`. `leader` lets clients of a partitioned member fail over, but also restarts the surviving members after quorum loss. A member cannot read during defragmentation, so with `read` or `leader` Kubernetes kills it if that takes over 2 minutes. Default: `process` with `defaults: 2` and for new clusters that Pulumi creates. Otherwise a running cluster keeps its probe, and GitOps YAML gets `read`.",
     ),
   shutdownDelaySeconds: wholeNumber({
     test: (seconds) => seconds >= 0 && seconds <= 30,
@@ -51,25 +51,25 @@ export const pod = section({
   })
     .optional()
     .describe(
-      "For how many seconds, at most 30, a member keeps serving after its pod has begun to terminate, so that Services stop sending clients to it first. Raise it behind a load balancer. It needs Kubernetes 1.30 or later, where the default is 2. Members that run without a delay get that default with their next rolling restart. YAML for GitOps has it only with `defaults: 2`.",
+      "Seconds (at most 30) that a member keeps serving after its pod starts terminating, so that Services stop routing to it first. Increase it behind a load balancer. Requires Kubernetes 1.30 or later, where the default is 2. Members running without a delay get that default at their next rolling restart. GitOps YAML gets it only with `defaults: 2`.",
     ),
   initContainers: list(kubernetesObject("Container")).optional().describe("Containers that run before etcd starts."),
   sidecars: list(kubernetesObject("Container"))
     .optional()
     .describe(
-      "Containers that run next to etcd. A member is only ready if they are ready, too, and an update waits for that.",
+      "Containers that run alongside etcd. A member is ready only when its sidecars are, and updates wait for that.",
     ),
   volumes: list(kubernetesObject("Volume")).optional().describe("Volumes for `initContainers` and `sidecars`."),
   spec: kubernetesObject("PodSpec")
     .optional()
     .describe(
-      "Any further fields of the pod spec, such as `dnsConfig`, `hostAliases` or `runtimeClassName`. The pods of Jobs get them too, apart from those that only suit a member. Fields that have a key of their own, or that would break the members, are refused.",
+      "Other pod spec fields, such as `dnsConfig`, `hostAliases` or `runtimeClassName`. Job pods get them too, except for member-specific fields. Fields that have a dedicated key, or that would break the members, are rejected.",
     ),
 });
 
 const RESOURCE: Check<string> = {
   test: (v) => /^([a-z0-9.-]+\/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$/.test(v),
-  rule: "must be the name of a resource",
+  rule: "must be a resource name",
   fix: "Write `cpu`, `memory` or `ephemeral-storage`",
 };
 

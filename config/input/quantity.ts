@@ -9,7 +9,7 @@ export const QUANTITY: Check<string> = {
 
 export const POSITIVE: Check<string> = {
   test: (v) => quantityValue(v)! > 0,
-  rule: "must be more than 0",
+  rule: "must be greater than 0",
   fix: "Write a size such as `8Gi`",
 };
 

@@ -7,9 +7,9 @@ import { suggestion } from "../suggestion";
 import { type SchemaNode, schemaOf } from "./json-schema";
 import { NOT_RESERVED } from "./reserved-flags";
 
-const TO_ISSUER_REF = "etcd:tls.issuer creates an issuer. To use one that exists, write etcd:tls.issuerRef instead";
+const TO_ISSUER_REF = "etcd:tls.issuer creates an issuer. To use an existing issuer, write etcd:tls.issuerRef instead";
 
-/** Keys that are no typing errors: fields of KubeDB's ReconfigureTLS request, and those of a section with a similar name. */
+/** Unknown keys that are not typos: fields of KubeDB's ReconfigureTLS request, or of a similarly named section. */
 const MISPLACED = new Map(
   Object.entries({
     "tls.rotateCertificates":
@@ -24,13 +24,13 @@ const MISPLACED = new Map(
 type Issue = z.core.$ZodIssue;
 
 /**
- * The config with the schema's defaults filled in. Keys that are undefined count as absent, and at the top also those that are null.
+ * The config with the schema's defaults filled in. Undefined keys count as absent, as do top-level null keys.
  *
  * @throws ConfigError with the problems of all keys
  */
 export function readConfig<T extends z.ZodType>(schema: T, raw: Record<string, unknown>): z.output<T> {
   const current = Object.fromEntries(Object.entries(withoutUndefined(raw)).filter(([, value]) => value !== null));
-  // A process reads few configs, so compiling a parser would not pay.
+  // A process reads few configs, so compiling a parser is not worth it.
   const parsed = schema.safeParse(current, { jitless: true });
   if (parsed.success) return parsed.data;
   const problems = parsed.error.issues.flatMap((issue) => problemsOf(issue, current, schema));
@@ -49,7 +49,7 @@ function problemsOf(issue: Issue, raw: unknown, schema: z.ZodType): ConfigProble
     const found = issue.issues.flatMap((each) =>
       problemsOf({ ...each, path: [...issue.path, ...each.path] }, raw, schema),
     );
-    // A reserved flag is the only refused name that is known.
+    // Show the value only for a reserved flag: any other rejected key is unknown, and could hold a credential.
     return found.map((each) => (each.rule === NOT_RESERVED.rule ? each : { ...each, value: undefined }));
   }
   if (issue.code === "unrecognized_keys") {
@@ -89,7 +89,7 @@ const TYPES: Record<string, string> = {
   array: "a list",
 };
 
-/** A private key or password in the wrong place must not appear in logs as well. */
+/** A private key or password in the wrong place must not also leak into logs. */
 function withoutSecret(found: ConfigProblem): ConfigProblem {
   const text = `${found.path} ${JSON.stringify(found.value)}`;
   const isSecret = containsPrivateKey(found.value) || /pass(word|wd)?\b/i.test(text);

@@ -2,11 +2,11 @@ import type { Check } from "../fields";
 
 /**
  * etcd flags that pulumi-etcd sets itself, and what to do instead of setting them. A second value would make etcd exit, or
- * would break the assumptions of TLS changes without an error.
+ * silently break the assumptions that TLS changes rely on.
  */
 const RESERVED: [pattern: RegExp, fix: string][] = [
-  [/^name$/, "Leave it out: each member has the name of its pod (etcd:name) or host (etcd:hosts)"],
-  [/^(data|wal)-dir$/, "Leave it out: the data is on the member's volume (etcd:storage), on hosts in etcd:dataDir"],
+  [/^name$/, "Leave it out: each member is named after its pod (etcd:name) or host (etcd:hosts)"],
+  [/^(data|wal)-dir$/, "Leave it out: the data is on the member's volume (etcd:storage), or in etcd:dataDir on hosts"],
   [/^listen-client-http-urls$/, "Use etcd:settings.httpPort"],
   [
     /^listen-.*|^(initial-)?advertise-.*$/,

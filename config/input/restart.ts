@@ -12,11 +12,11 @@ export const restartKeys = {
   )
     .optional()
     .describe(
-      "Workloads in the cluster's namespace that read this certificate or the trust bundle only when they start, such as `deployment/storefront`, `statefulset/queue` or `daemonset/agent`. An update restarts them when they need new files or when it has invalidated the token for their password, and waits until they are available.",
+      "Workloads in the cluster's namespace that read this certificate or the trust bundle only at startup, such as `deployment/storefront`, `statefulset/queue` or `daemonset/agent`. An update restarts them when they need new files or when it has invalidated their auth token, and waits until they are available.",
     ),
   reloads: flag()
     .optional()
     .describe(
-      "Declares that the application reads its certificate and the trust bundle again when they change. The preview then does not warn that a new CA cuts it off.",
+      "Declares that the application reloads its certificate and the trust bundle when they change. The preview then does not warn that a CA rotation cuts it off.",
     ),
 };

@@ -1,4 +1,4 @@
-/** The values of `--s3-provider` in rclone 1.76, which takes an unknown one for `Other`. */
+/** The values of `--s3-provider` in rclone 1.76, which treats an unknown value as `Other`. */
 export const S3_PROVIDERS = `
   AWS Alibaba ArvanCloud Autonomys BizflyCloud Cellar Ceph ChinaMobile Cloudflare Cubbit DigitalOcean Dreamhost
   Exaba Fastly FileLu FlashBlade GCS HCP Hetzner HuaweiOBS IBMCOS IDrive IONOS ImpossibleCloud Infomaniak

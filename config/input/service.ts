@@ -8,7 +8,7 @@ import { annotations, labels } from "./metadata";
 const PORT: Check<number> = {
   test: (v) => v >= 1 && v <= 65535,
   rule: "must be a port number",
-  fix: "Write a port of the Kubernetes cluster's range for NodePorts, by default 30000 to 32767",
+  fix: "Write a port in the Kubernetes cluster's NodePort range, by default 30000 to 32767",
 };
 
 const CIDR: Check<string> = {
@@ -19,44 +19,44 @@ const CIDR: Check<string> = {
 
 const FAMILIES: Check<string[]> = {
   test: (v) => new Set(v).size === v.length,
-  rule: "must have each IP family once",
-  fix: "Write `[IPv4]`, `[IPv6]`, or both in the order of your choice",
+  rule: "must not repeat an IP family",
+  fix: "Write `[IPv4]`, `[IPv6]`, or both in either order",
 };
 
-/** Settings of the Services, by the names that they have in the Kubernetes API. */
+/** Service settings, named as in the Kubernetes API. */
 export const service = section({
   type: z
     .enum(["ClusterIP", "NodePort", "LoadBalancer"])
     .prefault(DEFAULT_SERVICE_TYPE)
     .describe(
-      "Type of the client Service. `ClusterIP` serves only clients in the Kubernetes cluster, while `NodePort` and `LoadBalancer` also serve those outside. With TLS, the names and addresses that they connect to must be in `tls.certificates[server].dnsNames` and `ipAddresses`.",
+      "Type of the client Service. `ClusterIP` serves only clients in the Kubernetes cluster, while `NodePort` and `LoadBalancer` also serve external clients. With TLS, the names and addresses that external clients use must be in `tls.certificates[server].dnsNames` and `ipAddresses`.",
     ),
   perMember: flag()
     .optional()
     .describe(
-      "Whether each member also gets a Service of its own, `<name>-0` and so on, for clients outside that connect to every member. These Services have the same settings, except `nodePort`. Default: false.",
+      "Whether each member also gets its own Service (`<name>-0` and so on), for external clients that connect to every member. These Services have the same settings, except `nodePort`. Default: false.",
     ),
   stableEndpoints: flag()
     .optional()
     .describe(
-      "Whether the output `endpoints` has only the Service, which always leads to a ready member. Otherwise it also names the pods, and a request may then stall on a pod that restarts. Default: false, or true with `defaults: 2`.",
+      "Whether the `endpoints` output lists only the Service, which always routes to a ready member. Otherwise it also lists the pods, and a request may stall on a restarting pod. Default: false, or true with `defaults: 2`.",
     ),
   stablePeers: flag()
     .optional()
     .describe(
-      "Whether members dial each other through a ClusterIP Service for each, `<name>-0-peer` and so on, so that restarts need not wait for DNS caches. Changing it reissues the peer certificate, which restarts the members only if `tls.restartPolicy` is `Always`. With TLS, the network must keep the source address of connections to Services. Default: false.",
+      "Whether members dial each other through per-member ClusterIP Services (`<name>-0-peer` and so on), so that restarts need not wait for DNS caches. Changing it reissues the peer certificate, which restarts the members only if `tls.restartPolicy` is `Always`. With TLS, the network must preserve the source IP of connections to Services. Default: false.",
     ),
-  annotations: annotations().optional().describe("Additional annotations, such as those that set up a load balancer."),
+  annotations: annotations().optional().describe("Additional annotations, such as load balancer settings."),
   labels: labels().optional().describe("Additional labels."),
   nodePort: wholeNumber(PORT)
     .optional()
     .describe(
-      "Port on every node, with `NodePort` or `LoadBalancer`. Default: Kubernetes chooses a free one, or keeps the present one.",
+      "Port on every node, with `NodePort` or `LoadBalancer`. Default: Kubernetes picks a free port, or keeps the current one.",
     ),
   loadBalancerClass: text(NOT_EMPTY)
     .optional()
     .describe(
-      "The implementation of the load balancer, if the type is `LoadBalancer`. Default: that of the Kubernetes cluster. It cannot be changed while the type is `LoadBalancer`.",
+      "Load balancer implementation, if the type is `LoadBalancer`. Default: the Kubernetes cluster's default. It cannot be changed while the type is `LoadBalancer`.",
     ),
   loadBalancerSourceRanges: list(text(CIDR))
     .optional()
@@ -65,17 +65,17 @@ export const service = section({
     .enum(["Cluster", "Local"])
     .optional()
     .describe(
-      "How a `NodePort` or `LoadBalancer` routes connections from outside. With `Local`, they reach only members on the node that they arrive at, and keep the client's address. Default: `Cluster`.",
+      "How a `NodePort` or `LoadBalancer` routes external traffic. `Local` routes only to members on the receiving node, and preserves the client IP. Default: `Cluster`.",
     ),
   ipFamilyPolicy: z
     .enum(["SingleStack", "PreferDualStack", "RequireDualStack"])
     .optional()
     .describe(
-      "Whether Services have addresses of both IP families. Also applies to the headless Service, which gives members their DNS names. Members listen on both families. Default: `SingleStack`. With two `ipFamilies`, it is `RequireDualStack`.",
+      "Whether Services have addresses of both IP families. Also applies to the headless Service, which gives members their DNS names. Members listen on both families. Default: `SingleStack`, or `RequireDualStack` with two `ipFamilies`.",
     ),
   ipFamilies: list(z.enum(["IPv4", "IPv6"]), FAMILIES)
     .optional()
     .describe(
-      "IP families of the Services, also of the headless one. The first cannot be changed once the Services exist, and stays if the key is removed. Default: that of the Kubernetes cluster.",
+      "IP families of the Services, including the headless Service. The first cannot be changed once the Services exist, even by removing this key. Default: the Kubernetes cluster's default.",
     ),
 });

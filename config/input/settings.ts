@@ -16,17 +16,17 @@ const PORT: Check<number> = {
   fix: "Write a port such as `2383`",
 };
 
-/** etcd reads this number with 32 bits. */
+/** etcd parses this flag as a uint32. */
 const UINT32: Check<number> = {
   test: (v) => v <= 4294967295,
   rule: "must be at most 4294967295",
   fix: "Leave the key out: without it, etcd has no limit",
 };
 
-/** etcd takes both times in milliseconds. */
+/** etcd expects the heartbeat interval and the election timeout in milliseconds. */
 const MILLISECONDS: Check<string> = {
   test: (v) => milliseconds(v) >= 1 && Number.isInteger(milliseconds(v)),
-  rule: "must be a whole number of milliseconds, and more than 0",
+  rule: "must be a positive whole number of milliseconds",
   fix: "Write a duration such as `100ms` or `1s`",
 };
 
@@ -39,12 +39,14 @@ const autoCompaction = section({
   mode: z
     .enum(["periodic", "revision"])
     .optional()
-    .describe("Whether `retention` is a time (`periodic`) or a number of revisions (`revision`). Default: `periodic`."),
+    .describe(
+      "Whether `retention` is a duration (`periodic`) or a number of revisions (`revision`). Default: `periodic`.",
+    ),
   retention: text()
     .meta({ type: ["string", "number"] })
     .optional()
     .describe(
-      "How much history to keep: a Go duration or a number of hours, or with `revision` a number of revisions. `0` keeps all of it. Default: `0`. With `defaults: 2` it is `1h`, unless `mode` is `revision`, `migrate` is set, or `extraArgs` has a flag for compaction.",
+      "How much history to keep: a Go duration or a number of hours, or a number of revisions in `revision` mode. `0` keeps everything. Default: `0`. With `defaults: 2` it is `1h`, unless `mode` is `revision`, `migrate` is set, or `extraArgs` has a compaction flag.",
     ),
 });
 
@@ -52,46 +54,46 @@ const corruptionCheck = section({
   initial: flag()
     .optional()
     .describe(
-      "Whether a member compares its data with the others before it serves, and exits if any of them differs, even if that one is the damaged member. Default: false.",
+      "Whether a member compares its data with its peers before serving. It exits on any mismatch, even if the peer is the corrupt member. Default: false.",
     ),
   compactHashInterval: text(...INTERVAL)
     .optional()
     .describe(
-      "How often the leader compares the hashes that members compute at each compaction, such as `1m`. This costs little, but needs regular compactions, such as those of `autoCompaction`. Default: never.",
+      "How often the leader compares the hashes that members compute at each compaction, such as `1m`. This is cheap, but requires regular compaction, such as `autoCompaction`. Default: never.",
     ),
   interval: text(...INTERVAL)
     .optional()
     .describe(
-      "How often the leader compares all data of the members, such as `12h`. Every member then reads its whole database. Default: never.",
+      "How often the leader compares the members' full data, such as `12h`. Every member then reads its whole database. Default: never.",
     ),
 });
 
-/** Settings of etcd itself. Each one has a default in etcd, and is a flag only if it is set. */
+/** etcd settings. Each is passed as a flag only if set; otherwise etcd's default applies. */
 export const settings = section({
   httpPort: wholeNumber(PORT)
     .optional()
     .describe(
-      "A separate port for HTTP, such as `2383`. Port 2379 then serves only gRPC, which with TLS takes much less CPU. Set it only if your clients use gRPC, or retry on a new connection: while a member stops, this port answers 503 for up to 7 s. HTTP clients, such as APISIX, Patroni and curl, must move to the output `httpEndpoints`. Default: port 2379 serves both.",
+      "A dedicated HTTP port, such as `2383`. Port 2379 then serves only gRPC, which uses much less CPU with TLS. Set it only if your clients use gRPC or retry on a new connection: while a member shuts down, this port returns 503 for up to 7 s. HTTP clients, such as APISIX, Patroni and curl, must switch to the `httpEndpoints` output. Default: port 2379 serves both.",
     ),
   defragmentAtStart: text(QUANTITY, atLeast("1Mi"))
     .optional()
     .describe(
-      "A member defragments its database when it starts, if that frees at least this much, such as `500Mi`. The start takes longer, but no client waits. Without disk space for a second copy of the database, the member does not start. Default: never.",
+      "Defragments a member's database at startup if that frees at least this much, such as `500Mi`. Startup takes longer, but no client is blocked. Without disk space for a second copy of the database, the member does not start. Default: never.",
     ),
   quota: text(QUANTITY, atLeast("16Mi"))
     .optional()
     .describe(
-      "Maximum size of the database, as a Kubernetes quantity. When it is reached, etcd refuses writes until space is freed. It cannot be lowered so far that the database fills more than 90 % of it. etcd suggests at most 8Gi. Default: 2Gi.",
+      "Maximum database size, as a Kubernetes quantity. At this size, etcd rejects writes until space is freed. You cannot lower it so far that the database would fill more than 90 % of it. etcd recommends at most 8Gi. Default: 2Gi.",
     ),
   autoCompaction: autoCompaction
     .optional()
     .describe(
-      "Deletes old revisions of the keys regularly. Without it, the history fills the quota unless clients compact it. It is off by default, and `defaults: 2` turns it on as `retention` describes.",
+      "Regularly discards old key revisions. Without it, the history fills the quota unless clients compact it. Off by default; `defaults: 2` turns it on (see `retention`).",
     ),
   snapshotCount: wholeNumber(POSITIVE_NUMBER)
     .optional()
     .describe(
-      "Number of writes after which a member takes a Raft snapshot and shortens its log. This is not a backup. Default: 10000, or 100000 in etcd 3.5.",
+      "Number of writes after which a member takes a Raft snapshot and truncates its log. This is not a backup. Default: 10000, or 100000 in etcd 3.5.",
     ),
   heartbeatInterval: text(GO_DURATION, MILLISECONDS)
     .optional()
@@ -103,14 +105,11 @@ export const settings = section({
     .describe(
       "How long members wait for a heartbeat before they elect a leader, as a Go duration. It must be at least 5 times `heartbeatInterval`, and at most 50s. Default: `1s`.",
     ),
-  logLevel: z
-    .enum(["debug", "info", "warn", "error"])
-    .optional()
-    .describe("Lowest level of the messages that members log. Default: `info`."),
+  logLevel: z.enum(["debug", "info", "warn", "error"]).optional().describe("Minimum log level. Default: `info`."),
   maxRequestSize: text(QUANTITY, atLeast("1Ki"))
     .optional()
     .describe(
-      "Maximum size of a request, as a Kubernetes quantity. Larger requests delay all others. Default: 1536Ki.",
+      "Maximum request size, as a Kubernetes quantity. Large requests delay all other requests. Default: 1536Ki.",
     ),
   maxTxnOps: wholeNumber(POSITIVE_NUMBER)
     .optional()
@@ -122,5 +121,7 @@ export const settings = section({
     ),
   corruptionCheck: corruptionCheck
     .optional()
-    .describe("Detects members whose data differs. A difference raises an alarm, or keeps a member from starting."),
+    .describe(
+      "Detects data inconsistency between members. A mismatch raises an alarm or stops a member from starting.",
+    ),
 });

@@ -24,7 +24,7 @@ const ca = section({
   commonName: text(COMMON_NAME)
     .optional()
     .describe(
-      "Common name (CN) of the CA's subject, at most 64 bytes. Default: `<name> CA`. From generation 2 on, it is `<name> CA <generation>`.",
+      "Common name (CN) of the CA's subject, at most 64 bytes. Default: `<name> CA`, or `<name> CA <generation>` from generation 2 on.",
     ),
   subject: subject.optional().describe("Fields of the CA's subject other than the common name."),
   privateKey: caKey.describe("The CA's key. It exists only in the Pulumi state, encrypted."),
@@ -32,7 +32,7 @@ const ca = section({
   renewBefore: duration("1h")
     .optional()
     .describe(
-      "How long before its expiry an update replaces the CA, as a Go duration in whole hours. Nothing replaces it between updates. Default: a tenth of the lifetime.",
+      "How long before expiry an update rotates the CA, as a Go duration in whole hours. It is never rotated between updates. Default: a tenth of the lifetime.",
     ),
   generation,
 });
@@ -57,7 +57,7 @@ const client = section({
   alsoPlaintext: flag()
     .prefault(DEFAULT_CLIENT.alsoPlaintext)
     .describe(
-      "Serves plaintext in addition to TLS on port 2379, so that clients can switch one at a time. The members still use TLS with each other. Set it when you add TLS, and remove it once all clients use TLS. To remove TLS, set it in an earlier update.",
+      "Serves plaintext in addition to TLS on port 2379, so that clients can switch one at a time. Peer traffic still uses TLS. Set it when you add TLS, and remove it once all clients use TLS. To remove TLS, set it in a separate update first.",
     ),
   allowedNames: list(
     text({
@@ -68,7 +68,7 @@ const client = section({
   )
     .optional()
     .describe(
-      "Port 2379 admits only the cluster's own certificates, and those with one of these DNS names or IP addresses. `[]` admits only the cluster's own. It turns etcd's HTTP gateway off, and needs etcd 3.5.15 or later. Default: every certificate of a trusted CA.",
+      "Restricts port 2379 to the cluster's own certificates and certificates with one of these DNS names or IP addresses. `[]` allows only the cluster's own. Disables etcd's HTTP gateway, and requires etcd 3.5.15 or later. Default: any certificate from a trusted CA.",
     ),
 });
 
@@ -76,7 +76,7 @@ const peer = section({
   membersOnly: flag()
     .optional()
     .describe(
-      "Whether port 2380 admits only members, instead of every certificate from a trusted CA. It recognizes them by the name of the first member, which all their certificates have. Default: true with `tls.issuer`, and otherwise false. `defaults: 2` also turns it on with `tls.issuerRef` and `tls.ca`, unless clients share the server's certificate. With `defaults: 2`, it stays off if another key conflicts with it, such as `migrate`.",
+      "Whether port 2380 accepts only members, rather than any certificate from a trusted CA. Members are recognized by the first member's name, which is in all their certificates. Default: true with `tls.issuer`, otherwise false. `defaults: 2` also turns it on with `tls.issuerRef` and `tls.ca`, unless clients share the server's certificate. With `defaults: 2`, it stays off if another key conflicts with it, such as `migrate`.",
     ),
 });
 
@@ -99,7 +99,7 @@ export const CERTIFICATES: Check<string>[] = [
   },
   {
     test: (v) => caFault(v) === "",
-    rule: "must contain only certificates that can be read",
+    rule: "must contain only readable certificates",
     fix: caFault,
   },
 ];
@@ -107,7 +107,7 @@ export const CERTIFICATES: Check<string>[] = [
 const trustedCa = section({
   pem: text(...CERTIFICATES)
     .optional()
-    .describe("CA certificates in PEM, without keys."),
+    .describe("PEM CA certificates, without keys."),
   configMap: caReference("ConfigMap").optional().describe("ConfigMap with the certificates."),
   secret: caReference("Secret").optional().describe("Secret with the certificates. Its other keys are not read."),
 });
@@ -117,72 +117,70 @@ export const tls = section({
   issuer: ownIssuer
     .optional()
     .describe(
-      "Creates a cert-manager issuer for this cluster alone. `issuer: {}` uses every default. `tls` needs exactly one of `issuer`, `issuerRef`, `ca` and `secrets`.",
+      "Creates a dedicated cert-manager issuer for this cluster. `issuer: {}` uses the defaults. `tls` needs exactly one of `issuer`, `issuerRef`, `ca` and `secrets`.",
     ),
   issuerRef: issuerRef
     .optional()
-    .describe("An existing cert-manager issuer of the cluster's certificates. Changing it reissues all of them."),
+    .describe("An existing cert-manager issuer for the cluster's certificates. Changing it reissues all of them."),
   ca: ca
     .optional()
     .describe(
-      "The cluster's own CA, for clusters without cert-manager. `ca: {}` uses every default. Only `pulumi up` renews its certificates.",
+      "The cluster's own CA, for clusters without cert-manager. `ca: {}` uses the defaults. Only `pulumi up` renews its certificates.",
     ),
   secrets: secrets
     .optional()
     .describe(
-      "Takes the certificates from Secrets in the cluster's namespace that something else maintains, such as a Vault agent or a corporate PKI. The members mount copies of these Secrets, which an update refreshes once every member trusts their CA.",
+      "Uses certificates from externally managed Secrets in the cluster's namespace, such as from a Vault agent or a corporate PKI. The members mount copies of these Secrets, which an update refreshes once every member trusts their CA.",
     ),
   certificates: list(certificate)
     .prefault([])
     .describe(
-      "Settings of individual certificates. Each alias may appear once. Certificates that are not listed use the defaults.",
+      "Overrides for individual certificates. Each alias may appear once. Unlisted certificates use the defaults.",
     ),
   clients: list(application)
     .optional()
     .describe(
-      "A client certificate for each application, in a Secret of the cluster's namespace. Adding one restarts no member. It cannot be combined with `tls.secrets`.",
+      "A client certificate for each application, in a Secret in the cluster's namespace. Adding one does not restart members. It cannot be combined with `tls.secrets`.",
     ),
   qualifiedNamesOnly: flag()
     .optional()
     .describe(
-      "Set this if your issuer restricts names. Certificates then ask only for full names below `<namespace>.svc.<clusterDomain>`, without localhost, short names, the wildcard or IP addresses. Default common names get that suffix too, and etcd gets users of those names. Names that you add stay as written. Clients must connect by full names. It cannot be combined with `tls.secrets`.",
+      "Set this if your issuer restricts names. Certificates then request only fully qualified names under `<namespace>.svc.<clusterDomain>`, without localhost, short names, the wildcard or IP addresses. Default common names get that suffix too, and matching etcd users are created. Names that you add are not changed. Clients must use fully qualified names. It cannot be combined with `tls.secrets`.",
     ),
   rotate: scalar(NOT_EMPTY)
     .optional()
     .describe(
-      "A token of your choice, such as a date. Each new value reissues every certificate once. TLS must be on already. With `tls.ca`, removing the token reissues them, too.",
+      "An arbitrary token, such as a date. Each new value reissues every certificate once. TLS must already be on. With `tls.ca`, removing the token also reissues them.",
     ),
   pauseCAChange: flag()
     .optional()
     .describe(
-      "Pauses a CA rotation for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Remove this setting to complete the change.",
+      "Pauses a CA rotation for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Remove this key to finish the rotation.",
     ),
   restartPolicy: z
     .enum(["IfRequired", "Always"])
     .prefault(DEFAULT_RESTART)
     .describe(
-      "Whether new certificates restart the members. With `IfRequired`, members load them while they run, and restart only for a change such as other trusted CAs or another Secret. With `Always`, members restart one at a time after every reissue and rotation. Changing the policy itself restarts them once.",
+      "Whether new certificates restart the members. With `IfRequired`, members reload them while running, and restart only for changes such as different trusted CAs or a different Secret. With `Always`, every reissue and rotation triggers a rolling restart. Changing the policy itself triggers one too.",
     ),
   client: client.prefault({}).describe("How members serve clients on port 2379 while TLS is on."),
-  peer: peer.optional().describe("Whom members admit on port 2380."),
+  peer: peer.optional().describe("Access control for port 2380."),
   trustedCAs: list(trustedCa)
     .prefault([])
     .describe(
-      "Additional CAs that members accept, each from one source: PEM, a ConfigMap or a Secret. The trust bundle contains them in addition to the issuers' CAs.",
+      "Additional CAs that members trust, each from one source: PEM, a ConfigMap or a Secret. They are added to the trust bundle alongside the issuers' CAs.",
     ),
   trustBundle: section(metadataKeys("the trust bundle"))
     .optional()
-    .describe("The ConfigMap `<name>-trust-bundle`, from which clients read the CAs."),
+    .describe("The `<name>-trust-bundle` ConfigMap, from which clients read the CAs."),
   minVersion: z
     .enum(["TLS1.2", "TLS1.3"])
     .optional()
-    .describe(
-      "Oldest TLS version that members use with clients and with each other. Default: etcd's own default, TLS1.2.",
-    ),
+    .describe("Minimum TLS version for client and peer connections. Default: etcd's default, TLS1.2."),
   cipherSuites: list(text(...CIPHER_SUITE).meta({ enum: [...CIPHER_SUITES] }))
     .prefault([])
     .describe(
-      "Cipher suites for TLS 1.2, in Go's names. Default: Go's own selection. The suites of TLS 1.3 cannot be chosen.",
+      "TLS 1.2 cipher suites, by their Go names. Default: Go's selection. TLS 1.3 suites are not configurable.",
     ),
 });
 

@@ -7,7 +7,7 @@ const KINDS = {
   daemonset: /^(ds|daemonsets?)(\.apps)?$/i,
 };
 
-/** `deploy/web` as `deployment/web`; undefined if the text names no workload that can be restarted. */
+/** Normalizes `deploy/web` to `deployment/web`; undefined if the text names no restartable workload. */
 export function canonicalWorkload(given: string): string | undefined {
   const [spelling = "", name = "", ...rest] = given.split("/");
   const kind = Object.entries(KINDS).find(([, pattern]) => pattern.test(spelling))?.[0];

@@ -5,7 +5,7 @@ import { namesWithSuffix, retentionLines } from "../snapshot-retention";
 import { type HostFile, layoutOf, metricsAddress, toolPath } from "./layout";
 import { quote, shellScript } from "./script";
 
-/** A snapshot that takes longer is given up, so that the next one can begin. */
+/** A snapshot that takes longer is aborted, so that the next one can start. */
 export const SNAPSHOT_SECONDS = 3600;
 
 /** Names of the units that take snapshots, and the paths of their files. */
@@ -15,7 +15,7 @@ export function backupUnits(hosts: HostsSpec): { service: string; timer: string;
   return { service, timer, paths: [script, `/etc/systemd/system/${service}`, `/etc/systemd/system/${timer}`] };
 }
 
-/** The script, the service and the timer of one host. `password`: that of etcd's user root, which only the script has. */
+/** The script, the service and the timer of one host. `password`: etcd's root password, stored only in the script. */
 export function backupFiles(spec: EtcdSpec, backup: BackupSpec, ordinal: number, password?: string): HostFile[] {
   const hosts = spec.hosts!;
   const { paths } = backupUnits(hosts);
@@ -24,7 +24,7 @@ export function backupFiles(spec: EtcdSpec, backup: BackupSpec, ordinal: number,
     ...head,
     `Description=snapshot of ${hosts.service}.service`,
     `After=${hosts.service}.service`,
-    // Otherwise the snapshots would fill the disk below a mount that is missing.
+    // Otherwise the snapshots would fill the disk underneath a missing mount.
     `RequiresMountsFor=${backup.directory}`,
     "[Service]",
     "Type=oneshot",
@@ -52,8 +52,8 @@ export function backupFiles(spec: EtcdSpec, backup: BackupSpec, ordinal: number,
 }
 
 /**
- * Takes a snapshot of the host's own member, verifies it, and deletes old ones. `keptAs`: a name outside of retention; then
- * nothing is deleted.
+ * Takes a snapshot of the host's own member, verifies it, and deletes old ones. With `keptAs`, the snapshot is exempt
+ * from retention and nothing is deleted.
  */
 export function snapshotScript(
   spec: EtcdSpec,
@@ -64,7 +64,7 @@ export function snapshotScript(
   const hosts = spec.hosts!;
   const { name, address } = hosts.members[ordinal]!;
   const [etcdctl, etcdutl] = [toolPath(hosts, "etcdctl"), toolPath(hosts, "etcdutl")].map(quote);
-  // Hosts may share the folder, also with other clusters. Each deletes only its own snapshots.
+  // Hosts may share the directory, even with other clusters. Each deletes only its own snapshots.
   const suffix = `-${createHash("sha256").update(`${name} ${address}`).digest("hex").slice(0, 8)}`;
   const retention = [
     `IN_USE=$(cat ${quote(layoutOf(hosts).inUse)} 2>/dev/null || true)`,
@@ -81,7 +81,7 @@ export function snapshotScript(
     `suffix=${suffix}`,
     `file="${spec.name}$suffix.unverified"`,
     `trap 'rm -f "$file" "$file.part"' EXIT; trap 'exit 1' TERM`,
-    // Only a member with a quorum answers. The snapshots of one that is cut off would displace newer ones.
+    // Only a member with quorum responds. A partitioned member's stale snapshots would displace newer data.
     `${etcdctl} member list >/dev/null`,
     `${etcdctl} snapshot save "$file" >/dev/null`,
     ...CHECKSUM,
@@ -94,7 +94,7 @@ export function snapshotScript(
   ]);
 }
 
-/** Read from the member's service file, so that it holds at each stage of a change of TLS. */
+/** Read from the member's unit file, so that it is correct at every stage of a TLS change. */
 function connection(spec: EtcdSpec, hosts: HostsSpec, ordinal: number): string[] {
   const { unit, tls, trust } = layoutOf(hosts);
   const host = spec.tls?.qualifiedNamesOnly ? memberAddress(spec, ordinal) : metricsAddress(hosts.members[ordinal]!);

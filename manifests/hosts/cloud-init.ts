@@ -1,4 +1,4 @@
-/** EC2's limit of user data, in bytes. */
+/** EC2's user data limit, in bytes. */
 const LIMIT = 16 * 1024;
 
 /** User data for cloud-init that runs the script once, on the host's first boot. With TLS it contains private keys. */
@@ -6,11 +6,11 @@ export function cloudInit(script: string): string {
   return running(Buffer.from(script), "b64");
 }
 
-/** The same, compressed if it would not fit into EC2. */
+/** Like `cloudInit`, but compressed if it would exceed EC2's limit. */
 export function smallCloudInit(script: string): string {
   const plain = cloudInit(script);
   if (plain.length <= LIMIT) return plain;
-  // Node's zlib gives other bytes on another version or processor, and changed user data replaces a machine.
+  // The output of Node's zlib varies by version and CPU, and changed user data replaces a machine.
   const { gzipSync } = require("fflate") as typeof import("fflate");
   return running(Buffer.from(gzipSync(Buffer.from(script), { level: 9, mtime: 0 })), "gz+b64");
 }

@@ -5,7 +5,7 @@ import { bootstrapFile, type HostFile, layoutOf } from "./layout";
 import { PUT, putFileUntil, quote, shellScript } from "./script";
 import { hostFlags } from "./unit";
 
-/** The service with which an install script waits until it is known that the cluster does not exist yet. */
+/** The service that delays a member's first start until it is certain that the cluster does not exist yet. */
 export function foundingService({ service }: HostsSpec): string {
   return `${service}-founding.service`;
 }
@@ -34,8 +34,8 @@ export function foundingFiles(spec: EtcdSpec, ordinal: number, trustRevision: st
 }
 
 /**
- * The roll call is an etcd cluster of its own, which only hosts without data join. It lists so many members that do not
- * exist that a leader needs the vote of every host. It needs no other program, port or certificate than the member.
+ * The roll call is a separate etcd cluster that only hosts without data join. It lists enough nonexistent members that
+ * a leader needs every host's vote. It uses only the member's own binary, port and certificate.
  */
 function rollCall(spec: EtcdSpec, ordinal: number, trustRevision: string | undefined): string {
   const { binary, user } = spec.hosts!;
@@ -85,7 +85,7 @@ function foundingScript(spec: EtcdSpec, ordinal: number, trustRevision: string |
     '  kill -0 "$call" 2>/dev/null || { cat "$room/said" >&2; exit 1; }',
     "  sleep 1",
     "done",
-    // The others must hear of the leader, too.
+    // Give the other hosts time to see the leader.
     "if is_new; then sleep 3; fi",
     "end_call; trap - EXIT TERM",
     "fi",

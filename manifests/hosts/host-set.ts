@@ -10,14 +10,14 @@ export interface HostSet extends KubeObject {
     replicas: number;
     template: {
       metadata: { annotations: Record<string, string> };
-      /** The service files, by member name. */
+      /** The unit files, by member name. */
       units: Record<string, string>;
     };
   };
 }
 
 /**
- * Renders a service file for each member. Each has the hash of all service files, so that a change restarts all
+ * Renders a unit file for each member. Each has the hash of all unit files, so that a change restarts all
  * members.
  */
 export function renderHostSet(spec: MemberSpec, template: MemberTemplate, options: WorkloadOptions): HostSet {

@@ -11,7 +11,7 @@ import { makeFolder, makeUser, PUT, putFile, quote, shellScript } from "./script
 export interface HostMaterial {
   /** The CA certificates that members accept. */
   ca: string;
-  /** By folder on the host: `server`, and `peer` and `client` if they have separate certificates. */
+  /** By directory on the host: `server`, and `peer` and `client` if they have separate certificates. */
   leaves: Record<string, { certificate: string; key: string }>;
 }
 
@@ -54,7 +54,7 @@ function materialFiles(spec: EtcdSpec, { ca, leaves }: HostMaterial): HostFile[]
  * several members it refuses to change the settings of an installed member, because members must be restarted one at a
  * time.
  *
- * With TLS the script contains private keys. Its text is the user data of machines, which a change may replace.
+ * With TLS the script contains private keys. It is used as user data, so changing its text may replace machines.
  *
  * @param rollCall whether the member starts without data only if all other hosts confirm that they have none
  * @param enablesFirst whether a single member is enabled before the reload. Scripts of 0.3.0 and earlier do it afterwards.
@@ -98,7 +98,7 @@ function start(service: string, verb = "start"): string[] {
   ];
 }
 
-/** Between the reload and the restart, systemd may start a failed member from the new unit, only for the restart to stop it. */
+/** Between the reload and the restart, systemd may start a failed member from the new unit, which the restart then stops again. */
 function restart(service: string, enablesFirst: boolean): string[] {
   if (!enablesFirst) return start(service, "restart");
   return [

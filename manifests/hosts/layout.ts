@@ -6,38 +6,38 @@ import type { MemberSpec } from "../types";
 
 /** The paths on a host. */
 export interface HostLayout {
-  /** Folder with a folder for each certificate. */
+  /** Directory with a subdirectory for each certificate. */
   tls: string;
-  /** Folder with the trust bundle. */
+  /** Directory with the trust bundle. */
   trust: string;
-  /** Folder with the engine's own files: the next service file, the workload's annotations, the Lease. */
+  /** Directory with the engine's own files: the next unit file, the workload's annotations, the Lease. */
   state: string;
   nextUnit: string;
   /** The workload's annotations. */
   record: string;
   /** The bootstrap variables, as an `EnvironmentFile` for systemd. */
   bootstrap: string;
-  /** The service file that systemd reads. */
+  /** The unit file that systemd reads. */
   unit: string;
-  /** The service file that somebody else had written, before a takeover. */
+  /** The original unit file, from before adoption. */
   replaced: string;
-  /** Folder with the drop-ins of the service. */
+  /** Directory with the drop-ins of the service. */
   dropIns: string;
-  /** The settings of that service file that stay, until they become a drop-in. */
+  /** The settings kept from the original unit file, until they become a drop-in. */
   adopted: string;
-  /** The paths of the certificates that the host had before a takeover. */
+  /** The paths of the certificates that the host had before adoption. */
   formerFiles: string;
-  /** Exists once an update has installed the service file. */
+  /** Exists once an update has installed the unit file. */
   installed: string;
-  /** Folder with etcd's write-ahead log. */
+  /** Directory with etcd's write-ahead log. */
   log: string;
-  /** The mark of data that `pulumi destroy` has kept. */
+  /** Marker file for data that `pulumi destroy` kept. */
   kept: string;
   /** The ledger, and the replacement that is under way. */
   notes: string;
   /** The name of the snapshot that retention must keep. */
   inUse: string;
-  /** Folder for data on its way to the first member of a restore. */
+  /** Staging directory for the first member's data during a restore. */
   staging: string;
 }
 
@@ -67,7 +67,7 @@ export function layoutOf({ configDir, dataDir, service }: HostsSpec): HostLayout
 
 export type Tool = "etcdctl" | "etcdutl";
 
-/** A program that comes with etcd. A copied one has the digest of its etcd in its name, too. */
+/** Path of a tool that ships with etcd. Like a copied etcd binary, a copied tool has etcd's digest in its name. */
 export function toolPath({ binary }: HostsSpec, tool: Tool): string {
   const [, digest = ""] = /\/pulumi-etcd\/etcd(-[0-9a-f]+)$/.exec(binary) ?? [];
   return binary.replace(/[^/]+$/, tool + digest);
@@ -85,7 +85,7 @@ export interface HostFile extends HostFolder {
   content: string;
 }
 
-/** The folders of a member, parents first. etcd refuses a data directory that other users can read. */
+/** The directories of a member, parents first. etcd refuses a data directory that other users can read. */
 export function foldersOf(hosts: HostsSpec): HostFolder[] {
   const { tls, trust, state } = layoutOf(hosts);
   const root = "root:root";
@@ -98,7 +98,7 @@ export function foldersOf(hosts: HostsSpec): HostFolder[] {
   ];
 }
 
-/** The folder of a certificate. etcd reads the server's and the peer's; only root can read the client's. */
+/** A certificate's directory. etcd can read the server and peer directories; only root can read the client's. */
 export function leafFolder(hosts: HostsSpec, name: string): HostFolder {
   const path = `${layoutOf(hosts).tls}/${name}`;
   return name === "client"

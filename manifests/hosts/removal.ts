@@ -3,7 +3,7 @@ import { foundingService } from "./founding";
 import { layoutOf } from "./layout";
 import { quote } from "./script";
 
-/** One line for a root shell that removes a member's units and files. Its data stays in the data folder, under another name. */
+/** One line for a root shell that removes a member's units and files. Its data is renamed and stays in the data directory. */
 export function removalCommand(hosts: HostsSpec): string {
   const { unit, state, tls } = layoutOf(hosts);
   const [founding, member] = [foundingService(hosts), quote(`${hosts.dataDir}/member`)];

@@ -39,14 +39,14 @@ export function makeFolder({ path, mode, owner }: HostFolder): string[] {
   return [`mkdir -p ${quote(path)}`, `chown ${quote(owner)} ${quote(path)}`, `chmod ${mode} ${quote(path)}`];
 }
 
-/** Creates a system user without home and shell, with options that both Debian's and Red Hat's useradd have. */
+/** Creates a system user without a home directory or shell, with options that both Debian's and Red Hat's useradd have. */
 export function makeUser({ user, dataDir }: HostsSpec): string[] {
   if (user === "root") return [];
   const make = `useradd --system --user-group --no-create-home --home-dir ${quote(dataDir)} --shell /usr/sbin/nologin`;
   return [`id -u ${quote(user)} >/dev/null 2>&1 || ${make} ${quote(user)}`];
 }
 
-/** Quotes a text as one word of a shell command, if necessary. */
+/** Quotes a string as a single shell word, if necessary. */
 export function quote(text: string): string {
   return /^[A-Za-z0-9_./:@=+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

@@ -2,14 +2,14 @@ import type { HostSpec, HostsSpec } from "../../config";
 import { type TrialPlace, trialFlags } from "../trial";
 import { type HostFile, layoutOf, metricsAddress } from "./layout";
 
-/** The etcd of a trial runs next to the member, on loopback. */
+/** The trial etcd runs next to the member, on loopback. */
 export const TRIAL_PORT_OFFSET = 10;
 
 export function trialService({ service }: HostsSpec): string {
   return `${service}-trial.service`;
 }
 
-/** `copy`: name of the folder with the data. */
+/** `copy`: name of the directory with the data. */
 export function trialPlace(hosts: HostsSpec, host: HostSpec, copy: string): TrialPlace {
   const { staging, state } = layoutOf(hosts);
   const address = metricsAddress(host);
@@ -21,7 +21,7 @@ export function trialPlace(hosts: HostsSpec, host: HostSpec, copy: string): Tria
   };
 }
 
-/** The service of a trial, and the CA of its only client. It is not started again, neither after an error nor at boot. */
+/** The trial's unit file, and the CA of its only client. The unit is not restarted after a failure or at boot. */
 export function trialFiles(hosts: HostsSpec, place: TrialPlace, clientCa: string): HostFile[] {
   const own = { mode: "0644", owner: "root:root" };
   const unit = [
@@ -29,7 +29,7 @@ export function trialFiles(hosts: HostsSpec, place: TrialPlace, clientCa: string
     `Description=trial of data for ${hosts.service}.service`,
     "[Service]",
     `User=${hosts.user}`,
-    // The stack of a panic would displace its reason.
+    // A stack trace would push the panic message out of the log excerpt.
     "Environment=GOTRACEBACK=none",
     `ExecStart=${[hosts.binary, ...trialFlags(place)].join(" ")}`,
     "NoNewPrivileges=true",

@@ -1,6 +1,6 @@
 import type { Scheme } from "../../config";
 
-/** What a service file says of the keys that cannot change. A part is absent if the file lacks it. */
+/** The values of the immutable keys, parsed from a unit file. A field is undefined if the file lacks it. */
 export interface UnitPlace {
   name?: string | undefined;
   member?: string | undefined;
@@ -8,7 +8,7 @@ export interface UnitPlace {
   dataDir?: string | undefined;
   configDir?: string | undefined;
   service?: string | undefined;
-  /** What the member serves to its peers. */
+  /** The scheme that the member serves to its peers. */
   scheme?: Scheme | undefined;
 }
 

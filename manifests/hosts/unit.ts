@@ -16,10 +16,10 @@ export interface UnitOptions {
 }
 
 /**
- * The systemd service file of a member.
+ * The systemd unit file of a member.
  *
- * `Type=notify` because etcd reports when it serves requests, which needs a quorum of members. Any change of the text,
- * even of a comment, changes the template's hash and so restarts all members.
+ * `Type=notify` because etcd reports when it serves requests, which needs a quorum of members. Any change to the text,
+ * even to a comment, changes the template's hash and so restarts all members.
  */
 export function renderUnit(spec: MemberSpec, ordinal: number, options: UnitOptions): string {
   const { user, binary, service } = spec.hosts!;
@@ -99,13 +99,13 @@ export function annotationsIn(environment: string[]): Record<string, string> {
   );
 }
 
-/** The environment in a service file, as lines of `NAME=value`. */
+/** The environment in a unit file, as lines of `NAME=value`. */
 export function environmentOf(unit: string): string[] {
   const lines = unit.match(/^Environment="(.*)"$/gm) ?? [];
   return lines.map((line) => line.slice('Environment="'.length, -1).replace(/\\(.)/g, "$1").replaceAll("%%", "%"));
 }
 
-/** Whether two service files differ at most in their hash, which also covers the files of the other hosts. */
+/** Whether two unit files differ at most in their hash, which also covers the files of the other hosts. */
 export function isSameUnit(a: string, b: string): boolean {
   const hash = /^Environment="PULUMI_ETCD_TEMPLATE_HASH=.*$/m;
   return a.replace(hash, "") === b.replace(hash, "");

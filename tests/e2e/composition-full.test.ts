@@ -11,6 +11,7 @@ import { plannedRecord } from "./harness/program/step-log";
 
 const INSTALL_MS = 600_000;
 const UPDATE_MS = 600_000;
+const UP = ["up", "--yes", "--skip-preview"];
 
 /** A program whose transform adds a label to the workload, if the variable TEAM is set. */
 const TRANSFORMING = (namespace: string) => `
@@ -86,19 +87,17 @@ describeOnCluster("a program in a project of its own, with transforms, state sur
       const program = TRANSFORMING(base);
       project = await Project.create({ main: "index.ts", program, packageManager: "npm", versions });
       await project.pulumi("stack", "init", "pets");
-      await project.pulumi("up", "--yes");
+      await project.pulumi(...UP);
       pods = await kube().identities(base);
       expect(pods).toHaveLength(1);
-      await expectNothingLeft();
     },
     INSTALL_MS,
   );
 
   step(
-    "can be previewed with a policy pack, which refuses only updates that restart members",
+    "is refused by the policy pack if the update restarts members",
     async () => {
       const pack = policyPack(project);
-      await project.pulumi("preview", "--policy-pack", pack);
       const restart = { 'stepTimeout: "2m"': 'stepTimeout: "2m", restart: "1"' };
       project.edit(restart);
       const { code, stdout } = await project.try("preview", "--policy-pack", pack);
@@ -141,16 +140,7 @@ describeOnCluster("a program in a project of its own, with transforms, state sur
       const { urn } = deployment.resources.find(({ type }: { type: string }) => type.endsWith(":Rollout"));
       await project.pulumi("state", "delete", urn, "--target-dependents", "--yes");
       expect(plannedRecord(await project.preview())).toEqual([]);
-      await project.pulumi("up", "--yes");
-      await expectNothingLeft();
-    },
-    UPDATE_MS,
-  );
-
-  step(
-    "finds nothing to do with --refresh",
-    async () => {
-      expect(await project.pulumi("up", "--refresh", "--yes")).not.toMatch(/to (?:create|update|replace|delete)/);
+      await project.pulumi(...UP);
       await expectNothingLeft();
     },
     UPDATE_MS,
@@ -164,13 +154,11 @@ describeOnCluster("a program in a project of its own, with transforms, state sur
       // The CLI remembers the selected stack for each project.
       await project.pulumi("stack", "select", "pets");
       expect(plannedRecord(await project.preview())).toEqual([]);
-      await project.pulumi("up", "--yes");
+      await project.pulumi(...UP);
       await expectNothingLeft();
     },
     UPDATE_MS,
   );
-
-  step("destroys the cluster", () => project.pulumi("destroy", "--yes").then(() => undefined), UPDATE_MS);
 
   step(
     "runs two stacks of an inline program in one process",

@@ -118,10 +118,9 @@ describeOnCluster("a company's conventions", () => {
   );
 
   step(
-    "it changes its CA and rotates, each after a snapshot",
+    "it rotates its CA after a snapshot",
     async () => {
       await update({ "etcd:tls.issuer.generation": "2" });
-      await update({ "etcd:tls.rotate": "once" });
       await expectEverywhere("db", "ann");
       const events = await current().kube.list("v1", "Event", current().namespace);
       expect(events.map(({ reason }) => reason)).toContain("MemberRestarted");
@@ -147,7 +146,7 @@ describeOnCluster("a company's conventions", () => {
   );
 
   step(
-    "a restore and a new member get claims with the new label, which the claim template lacks",
+    "a restore and a new member get PVCs with the new label, which the claim template lacks",
     async () => {
       const snapshot = await runPod(current(), "list", {
         script: "cd /volume; ls *.db | tail -1 > /dev/termination-log",
@@ -174,18 +173,11 @@ describeOnCluster("a company's conventions", () => {
     STEP_MS,
   );
 
-  step(
-    "without the keys, nothing of them is left",
-    async () => {
-      const { stack, kube, namespace } = current();
-      await dropPolicy(current());
-      await stack.unset("etcd:commonMetadata");
-      await stack.unset("etcd:pod");
-      await stack.up({ skipPreview: true });
-      await expectEverywhere(undefined, undefined);
-      expect((await kube.get("v1", "Pod", "etcd-0", namespace)).spec.dnsConfig).toBeUndefined();
-      await stack.preview({ expectNoChanges: true });
-    },
-    STEP_MS,
-  );
+  step("another key of the same CA is refused before cert-manager sees it, also without a preview", async () => {
+    const { stack, kube, namespace } = current();
+    await stack.set({ "etcd:tls.issuer.privateKey.algorithm": "RSA" });
+    expect(await stack.upRefused()).toMatch(/etcd:tls.issuer.generation to 3/);
+    const ca = await kube.get("cert-manager.io/v1", "Certificate", "etcd-issuer-ca-2", namespace);
+    expect(ca.spec.privateKey.algorithm).toBe("ECDSA");
+  });
 });

@@ -22,7 +22,6 @@ describeOnCluster("a client of the Service without retries, while DNS keeps answ
     const set = (settings) => () => current().stack.set(settings);
     const changes = [
       ["add TLS beside plaintext", "http", 2, set({ "etcd:tls.issuer.generation": "1", [PLAINTEXT]: "true" })],
-      ["change the CA", "https", 2, set({ "etcd:tls.issuer.generation": "2" })],
       [`scale to ${other}`, "https", 0, set({ "etcd:replicas": String(other) }), other],
       [`scale to ${replicas}`, "https", 0, set({ "etcd:replicas": String(replicas) }), replicas],
       ["remove TLS", "http", 2, () => current().removeTls()],

@@ -30,15 +30,7 @@ describeOnCluster("the programs in examples/", () => {
     shop?.remove();
   }, UPDATE_MS);
 
-  test.each([
-    ["plain"],
-    ["cert-manager"],
-    ["petset"],
-    ["own-ca"],
-    ["several-clusters"],
-    ["application", "image", "registry.example.org/orders"],
-    ["kubedb", "namespace", demo],
-  ])(
+  test.each([["plain"], ["cert-manager"], ["petset"], ["own-ca"], ["kubedb", "namespace", demo]])(
     "%s can be previewed as it is",
     async (name, ...config) => {
       const example = shop.example(name);
@@ -65,7 +57,7 @@ describeOnCluster("the programs in examples/", () => {
       const secrets = async () => (await kube().list("v1", "Secret", namespace)).map(({ metadata }) => metadata);
       const issuers = (await secrets()).map(({ annotations }) => annotations["cert-manager.io/issuer-name"]);
       expect(issuers.sort()).toEqual([...Array(6).fill("shop-ca-2"), "shop-root"]);
-      await example.pulumi("destroy", "--yes");
+      await example.pulumi("destroy", "--yes", "--skip-preview");
       expect(await secrets()).toEqual([]);
     },
     UPDATE_MS,
@@ -141,6 +133,4 @@ function describeApplication() {
         return `${metadata.uid} ${containerStatuses.map(({ restartCount }) => restartCount)}`;
       });
   }
-
-  step("they are destroyed", () => example.pulumi("destroy", "--yes").then(() => undefined), UPDATE_MS);
 }

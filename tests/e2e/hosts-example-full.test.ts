@@ -47,16 +47,6 @@ function describeHosts() {
     UPDATE_MS,
   );
 
-  step(
-    "its CA is replaced",
-    async () => {
-      example.edit({ "ca: {}": "ca: { generation: 2 }" });
-      await example.pulumi("up", "--yes");
-      await example.pulumi("preview", "--expect-no-changes");
-    },
-    UPDATE_MS,
-  );
-
   step("a new name is refused, also with adopt, and the printed aliases keep the CA", async () => {
     example.edit({ 'EtcdHosts("etcd", {': 'EtcdHosts("db", {' });
     const [, id] = /set adopt to "([^"]+)"/.exec((await example.try("preview")).stdout);

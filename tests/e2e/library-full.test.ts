@@ -30,13 +30,12 @@ describeOnCluster("README's program, in a project with the package installed by 
   );
 
   step(
-    "creates the cluster, has nothing left to do, and destroys it",
+    "creates the cluster, and has nothing left to do",
     async () => {
-      await project.pulumi("up", "--yes");
+      await project.pulumi("up", "--yes", "--skip-preview");
       await project.pulumi("preview", "--expect-no-changes");
       const { endpoints } = JSON.parse(await project.pulumi("stack", "output", "--json")) as { endpoints: string[] };
       namespace = /\.(orders-\w+)\.svc/.exec(endpoints[0]!)![1]!;
-      await project.pulumi("destroy", "--yes");
     },
     INSTALL_MS,
   );
@@ -138,9 +137,9 @@ describeOnCluster("two clusters with the same name, created by an ES module thro
       const printed = await adopting.pulumi("preview");
       expect(printed).toMatch(/take StatefulSet \S+-a\/etcd over from organization\/shop\/pets/);
       const before = await podsOfBoth();
-      await adopting.pulumi("up", "--yes");
+      await adopting.pulumi("up", "--yes", "--skip-preview");
       expect(await podsOfBoth()).toEqual(before);
-      // After the takeover the config `adopt` is no longer needed.
+      // After the adoption, the `adopt` key is not needed.
       await other.pulumi("preview");
       const { code, stdout } = await project.try("preview");
       expect(code).not.toBe(0);
@@ -149,5 +148,5 @@ describeOnCluster("two clusters with the same name, created by an ES module thro
     UPDATE_MS,
   );
 
-  step("are destroyed", () => other.pulumi("destroy", "--yes").then(() => undefined), UPDATE_MS);
+  step("are destroyed", () => other.pulumi("destroy", "--yes", "--skip-preview").then(() => undefined), UPDATE_MS);
 });

@@ -10,44 +10,36 @@ import type { Scheme } from "./writer/config";
 const UPDATE_MS = 15 * 60_000;
 
 // faults/migration-full.test.ts has one without TLS.
-describeOnCluster("the etcd of another StatefulSet is taken over while clients write over TLS", () => {
-  const options = { name: "migrate-tls", replicas: 3, issuerKind: "Issuer" } as const;
-  const { step, current } = onScenario(options, async (scenario) => {
-    await startOld(scenario, "https");
-    await scenario.addTls();
-    await scenario.stack.set({ "etcd:migrate.statefulSet": OLD });
-  });
+describeOnCluster(
+  "a migration from another StatefulSet is aborted, and then repeated while clients write over TLS",
+  () => {
+    const options = { name: "migrate-tls", replicas: 3, issuerKind: "Issuer" } as const;
+    const { step, current } = onScenario(options, async (scenario) => {
+      await startOld(scenario, "https");
+      await scenario.addTls();
+      await scenario.stack.set({ "etcd:migrate.statefulSet": OLD });
+    });
 
-  describeMigration(step, current, "https");
-});
+    step(
+      "destroy leaves the data to the old members, and the next preview says how to begin again",
+      async () => {
+        const scenario = current();
+        const { stack, kube, namespace } = scenario;
+        await stack.up({ skipPreview: true });
+        const { stdout } = await stack.destroy();
+        expect(stdout).toContain(`Its members are now: ${OLD}-0, ${OLD}-1, ${OLD}-2`);
+        expect(await kube.get("apps/v1", "StatefulSet", CLUSTER, namespace)).toBeUndefined();
+        const claims = [0, 1, 2].map((ordinal) => `data-${CLUSTER}-${ordinal}`);
+        expect(await stack.previewRefused()).toContain(`delete pvc ${claims.join(" ")}`);
+        for (const claim of claims) await kube.delete("v1", "PersistentVolumeClaim", claim, namespace);
+      },
+      UPDATE_MS,
+    );
 
-describeOnCluster("a migration is given up", () => {
-  const options = { name: "migrate-back", replicas: 3, issuerKind: "Issuer" } as const;
-  const { step, current } = onScenario(options, async (scenario) => {
-    await startOld(scenario, "https");
-    await scenario.addTls();
-    await scenario.stack.set({ "etcd:migrate.statefulSet": OLD });
-  });
-
-  step(
-    "destroy leaves the data to the old members, and the next preview says how to begin again",
-    async () => {
-      const scenario = current();
-      const { stack, kube, namespace } = scenario;
-      await stack.up({ skipPreview: true });
-      const { stdout } = await stack.destroy();
-      expect(stdout).toContain(`Its members are now: ${OLD}-0, ${OLD}-1, ${OLD}-2`);
-      expect(await kube.get("apps/v1", "StatefulSet", CLUSTER, namespace)).toBeUndefined();
-      const claims = [0, 1, 2].map((ordinal) => `data-${CLUSTER}-${ordinal}`);
-      expect(await stack.previewRefused()).toContain(`delete pvc ${claims.join(" ")}`);
-      for (const claim of claims) await kube.delete("v1", "PersistentVolumeClaim", claim, namespace);
-      // Only a cluster with a quorum lets a member join.
-      await stack.set({ "etcd:replicas": "1" });
-      await stack.up({ skipPreview: true });
-    },
-    UPDATE_MS,
-  );
-});
+    // Members can join only if the destroy has left the old cluster its quorum.
+    describeMigration(step, current, "https");
+  },
+);
 
 function describeMigration(step: Step, current: () => Scenario, scheme: Scheme): void {
   step(

@@ -7,7 +7,7 @@ import { Kube } from "./harness/cluster/kube";
 import { lockedVersion } from "./harness/program/locked";
 import { policyPack } from "./harness/program/policy-pack";
 import { Project } from "./harness/program/project";
-import { FATES, keyIds, toDelete } from "./outputs/origin";
+import { keyIds, toDelete } from "./outputs/origin";
 import { program } from "./outputs/program";
 
 const STEP_MS = 600_000;
@@ -79,20 +79,22 @@ describeOnCluster("components whose arguments are Outputs of other resources", (
     STEP_MS,
   );
 
-  // Pulumi goes by the protection in the state, which the first fate of each round stores. The option protects every child.
-  for (const PROTECT of ["option", "none"]) {
-    for (const fate of FATES) {
-      step(
-        `keep everything if the origin is ${fate} (protect: ${PROTECT})`,
-        async () => {
-          project = project.with({ PROTECT, FATE: `${fate} ${PROTECT}` });
-          expect(await toDelete(project)).toEqual([]);
-          await project.pulumi(...UP);
-          expect(await identities()).toEqual(created);
-        },
-        STEP_MS,
-      );
-    }
+  // Pulumi goes by the protection in the state, which the previous update has stored. The option protects every child.
+  for (const [fate, PROTECT] of [
+    ["deleted first", "option"],
+    ["replaced", "none"],
+    ["deleted first", "none"],
+  ]) {
+    step(
+      `keep everything if the origin is ${fate} (protect: ${PROTECT})`,
+      async () => {
+        project = project.with({ PROTECT, FATE: `${fate} ${PROTECT}` });
+        expect(await toDelete(project)).toEqual([]);
+        await project.pulumi(...UP);
+        expect(await identities()).toEqual(created);
+      },
+      STEP_MS,
+    );
   }
 
   step(

@@ -49,23 +49,23 @@ function describeHosts(): void {
     project?.remove();
   }, UPDATE_MS);
 
-  for (const PROTECT of ["true", "false"]) {
-    for (const fate of FATES) {
-      step(`keeps its member, CA and certificates if that is ${fate} (protect: ${PROTECT})`, async () => {
-        const changed = { PROTECT, FATE: `${fate} ${PROTECT}` };
-        const isVetoed = fate === "deleted first";
-        if (isVetoed) {
-          // The resource might be the machine. This is the runbook's way out if it is not.
-          const { stdout } = await project.with(changed).try("up", "--yes", "--skip-preview");
-          expect(stdout).toContain("ETCD_MACHINE_AT_RISK");
-          await project.with({ PLAIN: "true" }).pulumi("up", "--yes", "--skip-preview");
-        }
-        project = project.with({ ...changed, PLAIN: `${isVetoed}` });
-        expect(await toDelete(project)).toEqual([]);
-        await project.pulumi("up", "--yes", "--skip-preview");
-        expect(await state()).toEqual(created);
-      });
-    }
+  for (const fate of FATES) {
+    const isVetoed = fate === "deleted first";
+    // The last update removes the protection, for the destroy.
+    const PROTECT = `${!isVetoed}`;
+    step(`keeps its member, CA and certificates if that is ${fate} (protect: ${PROTECT})`, async () => {
+      const changed = { PROTECT, FATE: `${fate} ${PROTECT}` };
+      if (isVetoed) {
+        // The resource might be the machine. This is the runbook's way out if it is not.
+        const { stdout } = await project.with(changed).try("up", "--yes", "--skip-preview");
+        expect(stdout).toContain("ETCD_MACHINE_AT_RISK");
+        await project.with({ PLAIN: "true" }).pulumi("up", "--yes", "--skip-preview");
+      }
+      project = project.with({ ...changed, PLAIN: `${isVetoed}` });
+      expect(await toDelete(project)).toEqual([]);
+      await project.pulumi("up", "--yes", "--skip-preview");
+      expect(await state()).toEqual(created);
+    });
   }
 
   step("is deleted before that resource", async () => {

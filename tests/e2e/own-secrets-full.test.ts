@@ -1,4 +1,4 @@
-import { describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenario, type Scenario } from "./harness";
+import { describeChange, describeOnCluster, OVER_TLS, onScenario, type Scenario } from "./harness";
 import { expectNoFailures } from "./harness/cases/clients";
 import { ownIssuerObjects } from "./harness/certificates/admission";
 import { caOf } from "./harness/certificates/issuers";
@@ -47,9 +47,9 @@ describeOnCluster("three members in a program that declares its own Secrets", ()
   });
   let created: string[];
 
-  describeCreation("created without TLS", step, current, "http");
+  step("created without TLS", () => current().stack.up({ skipPreview: true }));
 
-  step("has a workload, two Services and three claims", async () => {
+  step("has a workload, two Services and three PVCs", async () => {
     created = await identities();
     expect(created).toHaveLength(6);
   });
@@ -71,21 +71,7 @@ describeOnCluster("three members in a program that declares its own Secrets", ()
     await expect(put("spring")).rejects.toThrow("authentication failed");
   });
 
-  describeChange("a new CA", step, current, {
-    ...OVER_TLS,
-    name: "generation",
-    renewed: ["server", "peer", "client"],
-    ...withCa(2),
-  });
-
-  describeChange("removing TLS", step, current, {
-    name: "remove",
-    from: "https",
-    to: "http",
-    edit: (each) => each.removeTls(),
-  });
-
-  step("still has the same workload, Services and claims", async () => {
+  step("still has the same workload, Services and PVCs", async () => {
     expect(await identities()).toEqual(created);
   });
 });

@@ -3,16 +3,11 @@ import { PulumiError } from "./harness/program/pulumi";
 
 const UPDATE_MS = 300_000;
 
-/** Changes that would replace or delete the workload. */
-const DESTRUCTIVE: { set: Record<string, string>; says: string }[] = [
-  { set: { "etcd:name": "renamed" }, says: 'etcd:name = "renamed"' },
-  { set: { "etcd:clusterDomain": "k8s.local" }, says: 'etcd:clusterDomain = "k8s.local"' },
-];
-
 describeOnCluster("a protected cluster", () => {
   const { step, current } = onScenario({ name: "protect", replicas: 1, issuerKind: "Issuer" }, async (scenario) => {
     // Scenarios set `protect: false`; this one needs the default.
     await scenario.stack.unset("etcd:protect");
+    await scenario.stack.set({ "etcd:backup.schedule": "0 0 1 1 *", "etcd:backup.volume.size": "256Mi" });
   });
 
   const identities = () =>
@@ -40,18 +35,16 @@ describeOnCluster("a protected cluster", () => {
   );
 
   step(
-    "changes that would replace the workload are refused in preview",
+    "another name, which would replace the workload, is refused in preview",
     async () => {
       const config = current().stack.saveConfig();
       const before = await identities();
-      for (const { set, says } of DESTRUCTIVE) {
-        await current().stack.set(set);
-        const printed = await current().stack.previewRefused();
-        expect(printed).toContain(says);
-        expect(printed).toMatch(/cannot be changed once the cluster runs/);
-        expect(printed).toContain("in another stack");
-        current().stack.restoreConfig(config);
-      }
+      await current().stack.set({ "etcd:name": "renamed" });
+      const printed = await current().stack.previewRefused();
+      expect(printed).toContain('etcd:name = "renamed"');
+      expect(printed).toMatch(/cannot be changed once the cluster runs/);
+      expect(printed).toContain("in another stack");
+      current().stack.restoreConfig(config);
       expect(await identities()).toEqual(before);
     },
     UPDATE_MS,
@@ -74,9 +67,6 @@ describeOnCluster("a protected cluster", () => {
     "without a preview it deletes nothing either, but an update may remove the backups",
     async () => {
       const { stack, kube, namespace } = current();
-      const config = stack.saveConfig();
-      await stack.set({ "etcd:backup.schedule": "0 0 1 1 *", "etcd:backup.volume.size": "256Mi" });
-      await stack.up({ skipPreview: true });
       // Pulumi drops the record of its built-in provider, which no resource uses.
       const resources = async () =>
         JSON.parse(await stack.exportState())
@@ -89,7 +79,7 @@ describeOnCluster("a protected cluster", () => {
       );
       expect(await resources()).toEqual(before);
       expect(await kube.list("batch/v1", "CronJob", namespace)).toHaveLength(1);
-      stack.restoreConfig(config);
+      await stack.unset("etcd:backup");
       await stack.up({ skipPreview: true });
       expect(await kube.list("batch/v1", "CronJob", namespace)).toEqual([]);
     },

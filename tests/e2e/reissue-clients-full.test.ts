@@ -17,19 +17,29 @@ describeOnCluster("client authentication, TLS versions and trusted CAs", () => {
   const bothCas = async (each: Scenario) => `${await caOfA(each)}\n${await caOf(each.kube, "foreign", each.namespace)}`;
   const { step, current } = onScenario({ name: "clients", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
     await makeIssuer(scenario.kube, scenario.namespace, "foreign");
+    const metadata = { name: "client-cas", namespace: scenario.namespace };
+    const ca = await caOf(scenario.kube, "foreign", scenario.namespace);
+    await scenario.kube.apply({ apiVersion: "v1", kind: "ConfigMap", metadata, data: { "ca.crt": ca } });
     await scenario.addTls();
+    await scenario.stack.set({
+      "etcd:tls.client.auth": "none",
+      "etcd:tls.minVersion": "TLS1.3",
+      "etcd:tls.trustedCAs[0].configMap.name": "client-cas",
+    });
   });
 
-  describeCreation("created with TLS", step, current, "https");
+  describeCreation(
+    "created with TLS 1.3 only, without client certificates, and with a CA from a ConfigMap",
+    step,
+    current,
+    "https",
+    {
+      admits: { anonymousTls: true },
+    },
+  );
 
-  describeChange("TLS 1.3 only, without client certificates", step, current, {
-    ...OVER_TLS,
-    name: "client.auth none, minVersion TLS1.3",
-    edit: ({ stack }) => stack.set({ "etcd:tls.client.auth": "none", "etcd:tls.minVersion": "TLS1.3" }),
-    passes: 1,
-    renewed: [],
-    admits: { anonymousTls: true },
-    says: ["anyone who can reach port 2379 has access"],
+  step("Pulumi has warned of the open port", () => {
+    expect(current().stack.printed).toContain("anyone who can reach port 2379 has access");
   });
 
   step("every member refuses clients that support only TLS 1.2", async () => {
@@ -37,7 +47,7 @@ describeOnCluster("client authentication, TLS versions and trusted CAs", () => {
     for (const { protocol } of await shakeHands(current(), "TLSv1.3")) expect(protocol).toBe("TLSv1.3");
   });
 
-  describeChange("client certificates and TLS 1.2 again, with one cipher suite", step, current, {
+  describeChange("client certificates and TLS 1.2, with one cipher suite", step, current, {
     ...OVER_TLS,
     name: "client.auth required, cipherSuites",
     edit: async ({ stack }) => {
@@ -47,6 +57,7 @@ describeOnCluster("client authentication, TLS versions and trusted CAs", () => {
     },
     passes: 1,
     renewed: [],
+    trusts: bothCas,
   });
 
   step("every member uses that suite with clients that support only TLS 1.2", async () => {
@@ -55,26 +66,7 @@ describeOnCluster("client authentication, TLS versions and trusted CAs", () => {
     }
   });
 
-  step("a client with a certificate of another CA is refused", async () => {
-    expect(await foreignClient()).toEqual(["refused", "refused", "refused"]);
-  });
-
-  describeChange("the other CA is trusted, from a ConfigMap", step, current, {
-    ...OVER_TLS,
-    name: "trustedCAs by ConfigMap",
-    edit: async (each) => {
-      const ca = await caOf(each.kube, "foreign", each.namespace);
-      const metadata = { name: "client-cas", namespace: each.namespace };
-      await each.kube.apply({ apiVersion: "v1", kind: "ConfigMap", metadata, data: { "ca.crt": ca } });
-      await each.stack.set({ "etcd:tls.trustedCAs[0].configMap.name": "client-cas" });
-    },
-    passes: 1,
-    renewed: [],
-    trusts: bothCas,
-    plans: [{ kind: "add-ca", subject: /^CN=\S+ foreign/ }],
-  });
-
-  step("the client is accepted", async () => {
+  step("a client with a certificate of the other CA is accepted", async () => {
     expect(await foreignClient()).toEqual(["accepted", "accepted", "accepted"]);
   });
 
@@ -88,7 +80,7 @@ describeOnCluster("client authentication, TLS versions and trusted CAs", () => {
     plans: [{ kind: "drop-ca", subject: /^CN=\S+ foreign/ }],
   });
 
-  step("the client is refused again", async () => {
+  step("the client is refused", async () => {
     expect(await foreignClient()).toEqual(["refused", "refused", "refused"]);
   });
 

@@ -1,43 +1,53 @@
-import {
-  describeChange,
-  describeCreation,
-  describeOnCluster,
-  eventually,
-  OVER_TLS,
-  onScenario,
-  type Scenario,
-} from "./harness";
+import { describeChange, describeOnCluster, eventually, OVER_TLS, onScenario, type Scenario } from "./harness";
 import { ALIASES, readLeaf, readSerials } from "./harness/certificates/certificates";
-import { breakIssuer, caOf, issuerSettings, makeIntermediateIssuer } from "./harness/certificates/issuers";
+import {
+  breakIssuer,
+  caOf,
+  issuerSettings,
+  makeClusterIssuerOf,
+  makeIntermediateIssuer,
+  renew,
+} from "./harness/certificates/issuers";
 
 const ALL = [...ALIASES];
 
-describeOnCluster("an issuer for one certificate, and an intermediate CA whose issuer fails", () => {
+describeOnCluster("another issuer of the same CA, a renewed CA, and an intermediate CA whose issuer fails", () => {
   let issuerB: string;
   let fix: (() => Promise<void>) | undefined;
   const caOfA = (each: Scenario) => caOf(each.kube, each.issuerName, each.namespace);
   const { step, current } = onScenario({ name: "issuers", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
-    const { kube, namespace } = scenario;
+    const { kube, namespace, issuerName } = scenario;
     issuerB = await scenario.clusterIssuer("b");
     await makeIntermediateIssuer(kube, namespace, "fragile");
-    await scenario.addTls();
+    const sameAsA = await scenario.clusterIssuer("same", (_, name) =>
+      makeClusterIssuerOf(kube, namespace, issuerName, name),
+    );
+    await scenario.stack.set(issuerSettings("ClusterIssuer", sameAsA));
   });
 
-  describeCreation("created with TLS", step, current, "https");
+  step("created with TLS", () => current().stack.up({ skipPreview: true }));
 
-  describeChange("an issuer for one certificate", step, current, {
+  describeChange("another issuer of the same CA", step, current, {
     ...OVER_TLS,
-    name: "issuer of the server certificate",
-    edit: ({ stack }) =>
-      stack.set({
-        "etcd:tls.certificates[0].alias": "server",
-        "etcd:tls.certificates[0].issuerRef.kind": "ClusterIssuer",
-        "etcd:tls.certificates[0].issuerRef.name": issuerB,
-      }),
-    // Members restart to trust the second CA; no CA is dropped.
-    passes: 1,
-    renewed: ["server"],
-    trusts: async (each) => `${await caOfA(each)}\n${await caOf(each.kube, issuerB)}`,
+    name: "ClusterIssuer to Issuer of one CA",
+    edit: (each) => each.addTls(),
+    passes: 0,
+    renewed: ALL,
+    trusts: caOfA,
+  });
+
+  describeChange("a new CA of the same issuer", step, current, {
+    ...OVER_TLS,
+    name: "new CA of the same issuer",
+    edit: ({ kube, namespace, issuerName }) => renew(kube, namespace, issuerName),
+    passes: 2,
+    renewed: ALL,
+    trusts: caOfA,
+    plans: [
+      { kind: "add-ca", subject: /^CN=\S+ etcd-ca/ },
+      { kind: "reissue", certificate: "etcd-peer-cert" },
+      { kind: "drop-ca", subject: /^CN=\S+ etcd-ca/ },
+    ],
   });
 
   step(
@@ -45,7 +55,6 @@ describeOnCluster("an issuer for one certificate, and an intermediate CA whose i
     async () => {
       const { stack, kube, namespace } = current();
       const before = { pods: await kube.identities(namespace), serials: await readSerials(current()) };
-      await stack.unset("etcd:tls.certificates");
       await stack.set({ ...issuerSettings("Issuer", "fragile"), "etcd:rollout.stepTimeout": "30s" });
       await stack.preview();
       fix = await breakIssuer(kube, namespace, "fragile");
@@ -67,20 +76,32 @@ describeOnCluster("an issuer for one certificate, and an intermediate CA whose i
     180_000,
   );
 
-  describeChange("the next update succeeds after the issuer is fixed", step, current, {
-    ...OVER_TLS,
-    name: "issuer that failed before",
-    edit: async ({ stack }) => {
-      await fix?.();
-      await stack.set({ "etcd:rollout.stepTimeout": "2m" });
+  describeChange(
+    "the next update succeeds after the issuer is fixed, with a separate issuer for the server certificate",
+    step,
+    current,
+    {
+      ...OVER_TLS,
+      name: "issuer that failed before",
+      edit: async ({ stack }) => {
+        await fix?.();
+        await stack.set({
+          "etcd:rollout.stepTimeout": "2m",
+          "etcd:tls.certificates[0].alias": "server",
+          "etcd:tls.certificates[0].issuerRef.kind": "ClusterIssuer",
+          "etcd:tls.certificates[0].issuerRef.name": issuerB,
+        });
+      },
+      passes: 2,
+      renewed: ALL,
+      // cert-manager reports the root as the CA. The intermediate is part of the leaves' chains.
+      trusts: async ({ kube, namespace }) =>
+        `${await caOf(kube, "fragile-root", namespace)}\n${await caOf(kube, issuerB)}`,
     },
-    passes: 2,
-    renewed: ALL,
-    // cert-manager reports the root as the CA. The intermediate is part of the leaves' chains.
-    trusts: ({ kube, namespace }) => caOf(kube, "fragile-root", namespace),
-  });
+  );
 
-  step("the leaves are from that issuer", async () => {
-    expect((await readLeaf(current(), "server"))?.issuer).toContain("fragile");
+  step("each certificate is from its issuer", async () => {
+    expect((await readLeaf(current(), "peer"))?.issuer).toContain("fragile");
+    expect((await readLeaf(current(), "server"))?.issuer).toContain(issuerB);
   });
 });

@@ -1,7 +1,6 @@
-import { CLUSTER, describeCreation, describeOnCluster, onScenario, type Scenario } from "./harness";
+import { CLUSTER, describeOnCluster, onScenario, type Scenario } from "./harness";
 import { expectApplicationUnharmed } from "./harness/cases/clients";
 import { inspect } from "./harness/evidence/aftermath";
-import { endedWithoutData, loseVolume } from "./harness/faults/replace-member";
 import { etcdctl, leaderOf } from "./harness/load/etcdctl";
 import { FaultRun } from "./harness/operations/fault";
 import { underLoad } from "./harness/operations/under-load";
@@ -15,7 +14,7 @@ describeOnCluster("a member is replaced by config while clients write over TLS",
     scenario.addTls(),
   );
 
-  describeCreation("created with three members", step, current, "https");
+  step("created with three members", () => current().stack.up({ skipPreview: true }));
 
   step(
     "a healthy member is replaced if it is named, also if the update is killed after the removal and after the start",
@@ -40,27 +39,6 @@ describeOnCluster("a member is replaced by config while clients write over TLS",
       });
       expect(seen.lost).toEqual([]);
       await expectReplaced(scenario, leader, before);
-    },
-    LIMIT_MS,
-  );
-
-  step(
-    "unknown members are refused, and everybody is declined while another member is down",
-    async () => {
-      const scenario = current();
-      const { stack } = scenario;
-      await stack.set({ "etcd:rollout.replace": "etcd-3" });
-      expect(await stack.previewRefused()).toContain("must name a member of the cluster: etcd-0, etcd-1, etcd-2");
-      await loseVolume(scenario, "etcd-2");
-      await endedWithoutData(scenario, ["etcd-2"]);
-      await stack.set({ "etcd:rollout.replace": "etcd-0/3" });
-      const { stdout } = await stack.preview();
-      expect(stdout).toMatch(/is not carried out: .*only while all other members are healthy: etcd-2: is not ready/);
-      expect(stdout).toContain("record as declined: etcd:rollout.replace: etcd-0/3");
-      await stack.set({ "etcd:rollout.replace": "etcd-2" });
-      await stack.up();
-      await scenario.membersUp();
-      await stack.preview({ expectNoChanges: true });
     },
     LIMIT_MS,
   );

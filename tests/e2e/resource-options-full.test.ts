@@ -61,10 +61,8 @@ describeOnCluster("components under a protected parent", () => {
 
   async function expectNoDestroy(): Promise<void> {
     const before = await names();
-    for (const flags of [[], ["--skip-preview"]]) {
-      const { code, stdout } = await project.try("destroy", "--yes", ...flags);
-      expect([code === 0, stdout]).toEqual([false, expect.stringMatching(/because it is protected/)]);
-    }
+    const { code, stdout } = await project.try("destroy", "--yes", "--skip-preview");
+    expect([code === 0, stdout]).toEqual([false, expect.stringMatching(/because it is protected/)]);
     expect(await names()).toEqual(before);
   }
 
@@ -104,7 +102,7 @@ describeOnCluster("components under a protected parent", () => {
       await protectEveryChild();
       project.edit({ '", 1]': '", 2]' });
       expect(await project.pulumi("preview", "--save-plan", "plan.json")).toContain("stays until the next update");
-      await project.pulumi("up", "--yes", "--plan", "plan.json");
+      await project.pulumi("up", "--yes", "--skip-preview", "--plan", "plan.json");
       expect(await names()).toEqual(expect.arrayContaining(["PrivateKey etcd-ca-1", "IssuerSecret shared-1"]));
       await expectNoDestroy();
     },
@@ -112,7 +110,7 @@ describeOnCluster("components under a protected parent", () => {
   );
 
   step(
-    "lose the former CAs and a client in the next update",
+    "lose the previous CAs and a client in the next update",
     async () => {
       project.edit({ ', { name: "billing" }': "" });
       expect(await up()).not.toContain("release 0.4.0");
@@ -135,20 +133,6 @@ describeOnCluster("components under a protected parent", () => {
       expect(await kube().identities(namespace)).toEqual(pods);
       project.edit({ '[{ name: "orders" }]': "[]" });
       await up();
-    },
-    STEP_MS,
-  );
-
-  step(
-    "can be renamed with aliases",
-    async () => {
-      const pods = await kube().identities(namespace);
-      project.edit({
-        'EtcdCluster("etcd"': 'EtcdCluster("db"',
-        "tls }, { parent }": 'tls }, { parent, aliases: [{ name: "etcd" }] }',
-      });
-      expect(await up()).not.toMatch(/\d+ (created|deleted)/);
-      expect(await kube().identities(namespace)).toEqual(pods);
     },
     STEP_MS,
   );

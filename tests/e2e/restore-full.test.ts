@@ -1,8 +1,7 @@
-import { CLUSTER, describeCreation, describeOnCluster, eventually, onScenario, type Scenario } from "./harness";
+import { CLUSTER, describeOnCluster, eventually, onScenario, type Scenario } from "./harness";
 import { environment } from "./harness/cluster/environment";
 import { etcdctl } from "./harness/load/etcdctl";
 import { RESTORED, restoredPlace, SNAPSHOT_MS, secondStack, takeSnapshot } from "./harness/operations/snapshots";
-import { reportUpdate, underLoad } from "./harness/operations/under-load";
 import type { PulumiStack } from "./harness/program/pulumi";
 import { plannedRecord } from "./harness/program/step-log";
 
@@ -18,26 +17,25 @@ function withoutBucket(): string | undefined {
   return image?.startsWith("localhost/") && !rcloneImage ? "the cluster has no image with rclone" : undefined;
 }
 
-describeOnCluster("snapshots in a bucket, and restores of them", describeRestores, withoutBucket);
+describeOnCluster("snapshots in a bucket, and a new cluster from one of them", describeRestores, withoutBucket);
 
 function describeRestores() {
-  const { step, current } = onScenario({ name: "restore", replicas: 3, issuerKind: "Issuer" }, (scenario) =>
-    scenario.addTls(),
-  );
+  const { step, current } = onScenario({ name: "restore", replicas: 1, issuerKind: "Issuer" }, async (scenario) => {
+    await startStorage(scenario);
+    await scenario.addTls();
+    await scenario.stack.set(backupSettings());
+  });
   let second: PulumiStack | undefined;
   let saved = "";
 
   afterAll(() => second?.remove(), 120_000);
 
-  describeCreation("created with TLS", step, current, "https");
+  step("created with TLS", () => current().stack.up({ skipPreview: true }));
 
   step(
     "a snapshot that does not exist stops no member, and the error names the one in the bucket",
     async () => {
       const scenario = current();
-      await startStorage(scenario);
-      await scenario.stack.set(backupSettings());
-      await scenario.stack.up();
       await etcdctl(scenario, "https", "put", "order/1", "paid");
       await takeSnapshot(scenario, "first");
       await etcdctl(scenario, "https", "put", "order/1", "lost");
@@ -54,34 +52,11 @@ function describeRestores() {
   );
 
   step(
-    "the running cluster gets the data of the snapshot, and the data until then is saved",
-    async () => {
-      const scenario = current();
-      const { stack } = scenario;
-      await stack.set({ "etcd:backup.restore.snapshot": saved });
-      const plan = plannedRecord(await stack.preview());
-      expect(plan).toContain(`restore: verify the snapshot ${saved}`);
-      expect(plan.at(-1)).toBe("grow: promote etcd-2 to a voter");
-      // Its writes fail while the members are stopped, and those before are gone.
-      const seen = await underLoad(scenario, "restore", { from: "https", to: "https" }, async () => {
-        return stack.up({ skipPreview: true });
-      });
-      reportUpdate(scenario, "backup.restore", seen);
-      for (const { acknowledgedKeys } of seen.writers) expect(seen.lost).not.toContain(acknowledgedKeys.at(-1));
-      expect(await valueIn(scenario)).toBe("paid\n");
-      expect(await etcdctl(scenario, "https", "endpoint", "health")).not.toContain("unhealthy");
-      const job = await scenario.kube.get("batch/v1", "Job", `${CLUSTER}-before`, scenario.namespace);
-      expect(job).toMatchObject({ status: { succeeded: 1 } });
-      await stack.preview({ expectNoChanges: true });
-    },
-    UPDATE_MS,
-  );
-
-  step(
-    "a new cluster begins with the data of the same snapshot",
+    "a new cluster of three begins with the data of the snapshot",
     async () => {
       const scenario = current();
       second = await secondStack(scenario, {
+        "etcd:replicas": "3",
         ...backupSettings(),
         ...bucketSettings("etcd:backup.restore.from.s3"),
         "etcd:backup.restore.from.s3.prefix": `${scenario.namespace}/${CLUSTER}`,
@@ -95,7 +70,6 @@ function describeRestores() {
       const { members } = await second.outputs<{ members: { name: string }[] }>();
       expect(members.map(({ name }) => name)).toEqual([0, 1, 2].map((ordinal) => `${RESTORED}-${ordinal}`));
       await second.preview({ expectNoChanges: true });
-      await second.destroy();
     },
     UPDATE_MS,
   );

@@ -31,6 +31,7 @@ function describeTrials() {
   const { step, current } = onScenario({ name: "trial", replicas: 1, issuerKind: "Issuer" }, async (scenario) => {
     await toVersion(scenario, V3_5);
     await backUpOnRequest(scenario);
+    await scenario.stack.set({ "etcd:settings.quota": "20Mi" });
     await scenario.stack.up({ skipPreview: true });
     await etcdctl(scenario, "http", "put", "order", "paid");
   });
@@ -76,8 +77,6 @@ function describeTrials() {
     "a snapshot of a full database needs a larger quota, and comes back without its alarm",
     async () => {
       const scenario = current();
-      await scenario.stack.set({ "etcd:settings.quota": "20Mi" });
-      await scenario.stack.up({ skipPreview: true });
       const fill = async () => {
         for (let key = 0; key < 250; key++) await etcdctl(scenario, "http", "put", `big/${key}`, "x".repeat(120_000));
       };

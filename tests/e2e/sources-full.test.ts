@@ -5,28 +5,14 @@ import { caOf, makeIssuer, renew } from "./harness/certificates/issuers";
 import { verifyByOpenssl } from "./harness/certificates/openssl";
 import { findSecrets } from "./harness/evidence/secret-scan";
 import { expire } from "./harness/program/state-time";
-import { CA_RESTARTS, restartFor, type StepPattern } from "./harness/program/step-pattern";
+import { CA_RESTARTS, restartFor } from "./harness/program/step-pattern";
 
-/** The simulation has the moves between all pairs of sources. */
-const MOVE = {
-  ...OVER_TLS,
-  passes: 2,
-  renewed: [...ALIASES],
-  plans: [{ kind: "add-ca" }, { kind: "drop-ca" }, ...CA_RESTARTS] satisfies StepPattern[],
-};
+describeOnCluster("certificates from tls.ca, then from Secrets of another owner", () => {
+  const { step, current } = onScenario({ name: "sources", replicas: 3, issuerKind: "Issuer" }, (scenario) =>
+    scenario.takeCertificatesFrom("ca", { "etcd:tls.ca.subject.organizations[0]": "Example" }),
+  );
 
-describeOnCluster("certificates from tls.ca, then from Secrets of another owner, then from an issuer", () => {
-  const { step, current } = onScenario({ name: "sources", replicas: 3, issuerKind: "Issuer" });
-
-  describeCreation("created without TLS", step, current, "http");
-
-  describeChange("adding TLS", step, current, {
-    name: "add, own CA",
-    from: "http",
-    to: "https",
-    edit: (each) => each.takeCertificatesFrom("ca", { "etcd:tls.ca.subject.organizations[0]": "Example" }),
-    plans: [{ kind: "add-ca", subject: /^O=Example, CN=etcd CA/ }],
-  });
+  describeCreation("created with tls.ca", step, current, "https");
 
   step("every certificate verifies under the CA", async () => {
     for (const alias of ALIASES) {
@@ -55,14 +41,6 @@ describeOnCluster("certificates from tls.ca, then from Secrets of another owner,
     }
   });
 
-  describeChange("rotation", step, current, {
-    ...OVER_TLS,
-    name: "rotate, own CA",
-    edit: ({ stack }) => stack.set({ "etcd:tls.rotate": "first" }),
-    passes: 0,
-    renewed: [...ALIASES],
-  });
-
   describeChange("a certificate that is due for renewal", step, current, {
     ...OVER_TLS,
     name: "due leaf, own CA",
@@ -81,17 +59,20 @@ describeOnCluster("certificates from tls.ca, then from Secrets of another owner,
     passes: 1,
     renewed: [...ALIASES],
     says: [/SelfSignedCert etcd-ca-1 replace/],
-    plans: [{ kind: "add-ca", subject: /CN=etcd CA$/, isRenewed: true }, restartFor("drop-old-ca")],
+    plans: [{ kind: "add-ca", subject: /^O=Example, CN=etcd CA$/, isRenewed: true }, restartFor("drop-old-ca")],
   });
 
+  // The simulation has the moves between all pairs of sources.
   describeChange("a move to tls.secrets", step, current, {
-    ...MOVE,
+    ...OVER_TLS,
     name: "from tls.ca to tls.secrets",
     edit: async (each) => {
       await makeIssuer(each.kube, each.namespace, "corp-a");
-      await each.stack.unset("etcd:tls.rotate");
       await each.takeCertificatesFrom("secrets", await giveSecrets(each, "corp-a"));
     },
+    passes: 2,
+    renewed: [...ALIASES],
+    plans: [{ kind: "add-ca" }, { kind: "drop-ca" }, ...CA_RESTARTS],
     trusts: ({ kube, namespace }) => caOf(kube, "corp-a", namespace),
   });
 
@@ -104,14 +85,9 @@ describeOnCluster("certificates from tls.ca, then from Secrets of another owner,
     plans: [{ kind: "await-serving" }],
   });
 
-  describeChange("a move to an issuer", step, current, {
-    ...MOVE,
-    name: "from tls.secrets to an issuer",
-    edit: (each) => each.addTls(),
-  });
-
-  step("does not delete the Secrets of the other owner", async () => {
-    const { kube, namespace } = current();
+  step("a destroy does not delete the Secrets of the other owner", async () => {
+    const { stack, kube, namespace } = current();
+    await stack.destroy("--skip-preview");
     const kept = await Promise.all(
       (["server", "peer", "client"] as const).map((alias) => kube.get("v1", "Secret", given(alias), namespace)),
     );

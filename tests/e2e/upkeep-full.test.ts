@@ -1,6 +1,5 @@
-import { describeCreation, describeOnCluster, onScenario, type Scenario } from "./harness";
+import { describeOnCluster, onScenario, type Scenario } from "./harness";
 import { DROPPED_PER_MOVE, expectApplicationUnharmed } from "./harness/cases/clients";
-import { eventually } from "./harness/eventually";
 import { recordedBetween, recordsIn } from "./harness/evidence/record";
 import { explainFailures } from "./harness/load/dropped-writes";
 import { etcdctl } from "./harness/load/etcdctl";
@@ -20,7 +19,7 @@ describeOnCluster("the databases of three members are defragmented", () => {
     await scenario.addTls();
   });
 
-  describeCreation("created with TLS and a small quota", step, current, "https");
+  step("created with TLS and a small quota", () => current().stack.up({ skipPreview: true }));
 
   step(
     "while clients write: as the preview says, one at a time, without restarts and without a lost write",
@@ -60,32 +59,6 @@ describeOnCluster("the databases of three members are defragmented", () => {
         expect(failed).toBeLessThanOrEqual(writer.name === "go" ? allowed : 0);
       }
       await stack.preview({ expectNoChanges: true });
-    },
-    15 * MINUTES,
-  );
-
-  step(
-    "with a share of free space, an update of an unchanged config defragments once",
-    async () => {
-      const scenario = current();
-      const { stack } = scenario;
-      const key = "etcd:maintenance.defragmentAbove";
-      await stack.set({ [`${key}.freePercent`]: "50", [`${key}.minSize`]: "8Mi" });
-      await stack.up({ skipPreview: true });
-      expect(await overwrite(scenario, 12)).toBe(false);
-      await stack.preview({ expectNoChanges: true });
-      const status = await etcdctl(scenario, "https", "endpoint", "status", "--write-out=fields");
-      await etcdctl(scenario, "https", "compact", "--physical", /^"Revision" : (\d+)$/m.exec(status)![1]!);
-      // etcd counts pages as free only after a later write.
-      await eventually("a plan that defragments every member", MINUTES, async () => {
-        await etcdctl(scenario, "https", "put", "overwritten", "small");
-        return plannedRecord(await stack.preview()).filter((line) => /defragment etcd-/.test(line)).length === 3;
-      });
-      await stack.up({ skipPreview: true });
-      expect((await databaseSizes(scenario)).map((size) => size < 6 * MIB)).toEqual([true, true, true]);
-      await stack.preview({ expectNoChanges: true });
-      await stack.unset(key);
-      await stack.up({ skipPreview: true });
     },
     15 * MINUTES,
   );

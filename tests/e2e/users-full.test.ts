@@ -1,5 +1,6 @@
-import { describeCreation, describeOnCluster, onScenario } from "./harness";
+import { CLUSTER, describeCreation, describeOnCluster, onScenario } from "./harness";
 import { putUserSecret } from "./harness/cluster/user-secret";
+import { enableAuthentication } from "./harness/load/etcd-writer";
 import { etcdctl } from "./harness/load/etcdctl";
 
 const UPDATE_MS = 180_000;
@@ -14,6 +15,36 @@ describeOnCluster("etcd's users", () => {
     etcdctl(current(), "http", ...(user === undefined ? [] : [`--user=${user}`]), "put", key, "1");
 
   describeCreation("created without any", step, current, "http");
+
+  step(
+    "if they were set up by hand, the preview is refused without a user, its Secret or its password",
+    async () => {
+      const { stack, environment, members, folder, kube, namespace } = current();
+      const running = async () => [
+        (await kube.get("apps/v1", "StatefulSet", CLUSTER, namespace))?.metadata.resourceVersion,
+        ...(await kube.identities(namespace)),
+      ];
+      const expectRefused = async (...says: string[]) => {
+        const before = await running();
+        const printed = await stack.previewRefused();
+        for (const part of says) expect(printed).toContain(part);
+        expect(printed).not.toContain("horse");
+        expect(await running()).toEqual(before);
+      };
+      await enableAuthentication(environment, members, { name: "root", password: "correct-horse-battery" }, folder);
+      await expectRefused(
+        "etcd:auth.secretName: is required",
+        "etcdserver: user name is empty",
+        "create secret generic",
+      );
+      await stack.set({ "etcd:auth.secretName": "etcd-root" });
+      await expectRefused('etcd:auth.secretName = "etcd-root"', "does not exist");
+      await putSecret("root", "wrong-horse-battery");
+      await expectRefused('etcd:auth.secretName = "etcd-root"', "invalid user ID or password", "Correct username");
+      await etcdctl(current(), "http", "--user=root:correct-horse-battery", "auth", "disable");
+    },
+    UPDATE_MS,
+  );
 
   step(
     "are created, and authentication is turned on, as the preview says",

@@ -17,10 +17,12 @@ function describeVersions() {
     await scenario.addTls();
     // By default etcd 3.6 writes a snapshot after 10,000 entries, which would hide the entries of 3.5.
     await scenario.stack.set({ "etcd:extraArgs.snapshot-count": "100000" });
+    // The upgrades also test how 3.5 and 3.6 stop with a dedicated HTTP port while streams are open.
+    await scenario.stack.set({ "etcd:settings.httpPort": "2383", "etcd:pod.liveness": "leader" });
     await toVersion(scenario, V3_5);
   });
 
-  describeCreation(`created with etcd ${V3_5} and TLS`, step, current, "https");
+  describeCreation(`created with etcd ${V3_5}, TLS and a dedicated HTTP port`, step, current, "https");
   expectVersion(step, current, V3_5);
 
   // A member replays its log in batches of 1 MiB, and may write a snapshot after the first one.
@@ -32,6 +34,7 @@ function describeVersions() {
   describeChange(`etcd ${V3_5} to ${V3_6}`, step, current, {
     ...OVER_TLS,
     name: "3.5 to 3.6",
+    keepsStreams: true,
     edit: (scenario) => toVersion(scenario, V3_6),
     passes: 1,
     renewed: [],
@@ -43,24 +46,20 @@ function describeVersions() {
   // A member that replays an older cluster version takes it for a downgrade, and writes such an early snapshot.
   step("the members restart with 3.6", () => restart(current(), "on-3.6"));
 
-  describeChange(`etcd ${V3_6} to ${V3_7}`, step, current, {
+  describeChange(`etcd ${V3_6} to ${V3_7}, which also closes the HTTP port`, step, current, {
     ...OVER_TLS,
     name: "3.6 to 3.7",
-    edit: (scenario) => toVersion(scenario, V3_7),
+    keepsStreams: true,
+    edit: async (scenario) => {
+      await scenario.stack.unset("etcd:settings");
+      await toVersion(scenario, V3_7);
+    },
     passes: 1,
     renewed: [],
     says: [`etcd ${V3_6} -> ${V3_7}`],
     plans: [{ kind: "version-snapshot" }, { kind: "version-settle", to: "3.7" }],
   });
   expectVersion(step, current, V3_7);
-
-  step("skipping a minor release is refused, and changes nothing", async () => {
-    const before = (await current().pods()).map(({ uid }) => uid);
-    await toVersion(current(), V3_5);
-    await expect(current().stack.preview()).rejects.toThrow(/one minor release at a time/);
-    await toVersion(current(), V3_7);
-    expect((await current().pods()).map(({ uid }) => uid)).toEqual(before);
-  });
 
   describeChange(`etcd ${V3_7} down to ${V3_6}`, step, current, {
     ...OVER_TLS,

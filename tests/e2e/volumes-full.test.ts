@@ -1,6 +1,5 @@
-import { CLUSTER, describeCreation, describeOnCluster, eventually, onScenario, type Scenario } from "./harness";
+import { CLUSTER, describeOnCluster, eventually, onScenario, type Scenario } from "./harness";
 import { expectApplicationUnharmed } from "./harness/cases/clients";
-import type { LiveObject } from "./harness/cluster/kube";
 import { WORKLOAD } from "./harness/cluster/workload";
 import { recordedBetween, recordsIn } from "./harness/evidence/record";
 import { makeStorageClass } from "./harness/operations/storage-class";
@@ -32,7 +31,7 @@ describeOnCluster("the volumes grow while clients write over TLS", () => {
     return kube.identities(namespace, [["v1", "Pod"], WORKLOAD]);
   };
 
-  describeCreation("created", step, current, "https");
+  step("created", () => current().stack.up({ skipPreview: true }));
 
   step(
     "a preview refuses larger volumes if the StorageClass does not allow them",
@@ -48,11 +47,12 @@ describeOnCluster("the volumes grow while clients write over TLS", () => {
   );
 
   step(
-    "every volume grows as the preview says, and no member restarts",
+    "every volume grows as the preview says and gets a label, and no member restarts",
     async () => {
       const scenario = current();
       const { stack } = scenario;
       const before = { found: await identities(), records: recordsIn(await stack.exportState()) };
+      await stack.set({ "etcd:storage.labels.team": "db" });
       const preview = await stack.preview();
       expect(plannedRecord(preview)).toEqual(["volumes: grow to 512Mi: etcd-0, etcd-1, etcd-2"]);
       expect(preview.stdout).not.toMatch(/replace/);
@@ -64,6 +64,8 @@ describeOnCluster("the volumes grow while clients write over TLS", () => {
       expect(seen.steps).toEqual(plannedRecord(preview));
       expect(await identities()).toEqual(before.found);
       expect((await claimsOf(scenario)).map(({ status }) => status.capacity.storage)).toEqual(Array(3).fill("512Mi"));
+      expect(await teamsOf(scenario)).toEqual(["db", "db", "db"]);
+      await expectTemplateSize("256Mi");
       expect(seen.lost).toEqual([]);
       expectApplicationUnharmed(seen);
       expect(seen.writers.flatMap(({ failures }) => failures)).toEqual([]);
@@ -72,50 +74,25 @@ describeOnCluster("the volumes grow while clients write over TLS", () => {
     UPDATE_MS,
   );
 
-  step(
-    "labels of the volumes change, and nothing else does",
-    async () => {
-      const { stack } = current();
-      const before = await identities();
-      const labelsOf = async () => (await claimsOf(current())).map(({ metadata: { labels } }) => labels?.team);
-      await stack.set({ "etcd:storage.labels.team": "db" });
-      expect(plannedRecord(await stack.preview())).toEqual([]);
-      await stack.up();
-      expect(await labelsOf()).toEqual(["db", "db", "db"]);
-      await stack.preview({ expectNoChanges: true });
-      await stack.unset("etcd:storage.labels");
-      await stack.up();
-      expect(await labelsOf()).toEqual([undefined, undefined, undefined]);
-      await stack.preview({ expectNoChanges: true });
-      expect(await identities()).toEqual(before);
-    },
-    UPDATE_MS,
-  );
+  async function expectTemplateSize(storage: string): Promise<void> {
+    const { kube, namespace } = current();
+    const { spec } = (await kube.get(...WORKLOAD, CLUSTER, namespace))!;
+    expect(spec).toMatchObject({ volumeClaimTemplates: [{ spec: { resources: { requests: { storage } } } }] });
+  }
 
-  /** Applies another template, and returns the workload, which must have volumes of this size. */
-  async function applyTemplate(logLevel: string, storage: string): Promise<LiveObject> {
+  /** Applies another pod template, which must keep the workload and its volume claim template. */
+  async function applyTemplate(logLevel: string): Promise<void> {
     const { stack, kube, namespace } = current();
+    const before = await kube.identities(namespace, [WORKLOAD]);
     await stack.set({ "etcd:settings.logLevel": logLevel });
     await stack.up();
     await stack.preview({ expectNoChanges: true });
-    const live = (await kube.get(...WORKLOAD, CLUSTER, namespace))!;
-    expect(live.spec).toMatchObject({ volumeClaimTemplates: [{ spec: { resources: { requests: { storage } } } }] });
-    return live;
+    await expectTemplateSize("512Mi");
+    expect(await kube.identities(namespace, [WORKLOAD])).toEqual(before);
   }
 
   step(
-    "another template can be applied afterwards, which leaves the workload and its size of volumes as they are",
-    async () => {
-      const { kube, namespace } = current();
-      const before = await kube.get(...WORKLOAD, CLUSTER, namespace);
-      const after = await applyTemplate("warn", "256Mi");
-      expect(after.metadata.uid).toBe(before!.metadata.uid);
-    },
-    UPDATE_MS,
-  );
-
-  step(
-    "somebody recreates the workload with the new size around its pods: the next updates keep it",
+    "somebody recreates the workload with the new size around its pods: the next update keeps it, and removes the label",
     async () => {
       const { kube, namespace } = current();
       const { apiVersion, kind, spec, metadata } = (await kube.get(...WORKLOAD, CLUSTER, namespace))!;
@@ -127,7 +104,9 @@ describeOnCluster("the volumes grow while clients write over TLS", () => {
       await eventually(`the ${WORKLOAD[1]} to be gone`, 30_000, isGone);
       const again = { name, namespace, ...(labels && { labels }), ...(annotations && { annotations }) };
       await kube.apply({ apiVersion, kind, metadata: again, spec });
-      await applyTemplate("error", "512Mi");
+      await current().stack.unset("etcd:storage.labels");
+      await applyTemplate("error");
+      expect(await teamsOf(current())).toEqual([undefined, undefined, undefined]);
     },
     UPDATE_MS,
   );
@@ -157,7 +136,7 @@ describeOnCluster("the volumes grow while clients write over TLS", () => {
       // Connections to a member end when it is replaced: the other client does not retry.
       expect(seen.writers.find(({ name }) => name === "node")?.failures).toEqual([]);
       await stack.preview({ expectNoChanges: true });
-      await applyTemplate("info", "512Mi");
+      await applyTemplate("info");
     },
     UPDATE_MS,
   );
@@ -166,6 +145,10 @@ describeOnCluster("the volumes grow while clients write over TLS", () => {
 async function claimsOf({ kube, namespace }: Scenario): Promise<Claim[]> {
   const claims = (await kube.list("v1", "PersistentVolumeClaim", namespace)) as unknown as Claim[];
   return claims.sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
+}
+
+async function teamsOf(scenario: Scenario): Promise<(string | undefined)[]> {
+  return (await claimsOf(scenario)).map(({ metadata }) => metadata.labels?.team);
 }
 
 /**

@@ -38,7 +38,7 @@ describeOnCluster("a protected first install with one mistake after the other", 
     async () => {
       const printed = await failureOf(current().stack.up());
       expect(printed).toMatch(/etcd:backup.volume.class = "gp2": there is no such StorageClass/);
-      expect(printed).toMatch(/data-ectd-2 get no volume: etcd:storage.class = "gp2".*that exist: \S+/);
+      expect(printed).toMatch(/data-ectd-2 get no volume: etcd:storage.class = "gp2".*an existing one: \S+/);
     },
     UPDATE_MS,
   );
@@ -50,7 +50,7 @@ describeOnCluster("a protected first install with one mistake after the other", 
       await stack.unset("etcd:storage.class");
       await stack.unset("etcd:backup.volume.class");
       await stack.set({ "etcd:storage.size": "256Mi" });
-      expect(await failureOf(stack.up())).toMatch(/do not reach each other .*corp.invalid Set etcd:clusterDomain/);
+      expect(await failureOf(stack.up())).toMatch(/cannot reach each other .*corp.invalid Set etcd:clusterDomain/);
       const claims = Object.values(await claimsOf(current()));
       expect(claims.map(({ resources }) => resources.requests.storage)).toEqual(Array(4).fill("256Mi"));
       expect(claims.map(({ storageClassName }) => storageClassName)).not.toContain("gp2");
@@ -70,7 +70,7 @@ describeOnCluster("a protected first install with one mistake after the other", 
       await stack.preview({ expectNoChanges: true });
       expect(await failureOf(stack.destroy())).toMatch(/because it is protected/);
       await stack.set({ "etcd:name": "ectd" });
-      expect(await stack.previewRefused()).toMatch(/cannot be changed once the cluster runs/);
+      expect(await stack.previewRefused()).toMatch(/cannot be changed on a running cluster/);
     },
     UPDATE_MS,
   );

@@ -135,7 +135,7 @@ describeOnCluster("two clusters with the same name, created by an ES module thro
     async () => {
       const adopting = other.with({ ADOPT: JSON.stringify(owners) });
       const printed = await adopting.pulumi("preview");
-      expect(printed).toMatch(/take StatefulSet \S+-a\/etcd over from organization\/shop\/pets/);
+      expect(printed).toMatch(/adopt StatefulSet \S+-a\/etcd from organization\/shop\/pets/);
       const before = await podsOfBoth();
       await adopting.pulumi("up", "--yes", "--skip-preview");
       expect(await podsOfBoth()).toEqual(before);

@@ -130,7 +130,7 @@ describeOnCluster("components whose arguments are Outputs of other resources", (
       expect(await passesInCi(moved)).toBe(false);
       await expectRefused(moved, ["preview", "--policy-pack", policyPack(project)], "the preview does not know yet");
       for (const command of [UP, ["preview"]])
-        await expectRefused(moved, command, `etcd:namespace = "${other}": cannot be changed once the cluster runs`);
+        await expectRefused(moved, command, `etcd:namespace = "${other}": cannot be changed on a running cluster`);
       expect(await kube().list("v1", "Service", other)).toEqual([]);
       await project.pulumi(...UP);
       expect(await identities()).toEqual(created);

@@ -42,7 +42,7 @@ describeOnCluster("a protected cluster", () => {
       await current().stack.set({ "etcd:name": "renamed" });
       const printed = await current().stack.previewRefused();
       expect(printed).toContain('etcd:name = "renamed"');
-      expect(printed).toMatch(/cannot be changed once the cluster runs/);
+      expect(printed).toMatch(/cannot be changed on a running cluster/);
       expect(printed).toContain("in another stack");
       current().stack.restoreConfig(config);
       expect(await identities()).toEqual(before);

@@ -176,7 +176,7 @@ describeOnCluster("preview refuses wrong input, and changes nothing", () => {
         const live = await kube.get("apps/v1", "StatefulSet", CLUSTER, namespace);
         return (live?.status as { observedGeneration?: number } | undefined)?.observedGeneration === 1;
       });
-      await expectRefused({}, [`etcd:name = "${CLUSTER}"`, "exists already and belongs to somebody else", "Choose"]);
+      await expectRefused({}, [`etcd:name = "${CLUSTER}"`, "already exists and belongs to somebody else", "Choose"]);
     } finally {
       await kube.delete("apps/v1", "StatefulSet", CLUSTER, namespace);
     }

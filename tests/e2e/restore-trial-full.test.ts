@@ -85,7 +85,7 @@ function describeTrials() {
       const settings = { [SNAPSHOT]: full, "etcd:settings.quota": "16Mi" };
       expect(await failed(scenario, settings)).toContain('etcd:settings.quota = "16Mi": allows 16 MiB');
       await scenario.stack.set({ "etcd:settings.quota": "64Mi" });
-      expect(await restore(scenario, `${full}/2`)).toContain("ended its alarm NOSPACE");
+      expect(await restore(scenario, `${full}/2`)).toContain("disarmed its NOSPACE alarm");
       expect(await etcdctl(scenario, "http", "put", "order", "paid")).toBe("OK\n");
     },
     STEP_MS,

@@ -34,5 +34,5 @@ test("a preview that ends with the replacement of a member also reports the alar
   scenario.world.timeline.advance(60_000);
   scenario.nameLostMember();
   const { operation, outage } = await scenario.preview({ quota: "8Gi" });
-  expect([operation, outage]).toEqual(["replace", "clients cannot write while the alarm NOSPACE is raised"]);
+  expect([operation, outage]).toEqual(["replace", "clients cannot write while the NOSPACE alarm is raised"]);
 });

@@ -66,7 +66,7 @@ describe("an application that takes ca.crt from the Secret of its certificate", 
     // No update can prevent this, and the preview of the pause has said so.
     expect(story.invariants.broken.join()).toContain("refuses the certificate of db-");
     const { planned, recorded, warnings } = await story.once(story.spec("to", PAUSE));
-    expect(warnings.join()).toContain("A renewal by cert-manager takes the old CA out");
+    expect(warnings.join()).toContain("A renewal by cert-manager removes the old CA");
     expect(planned).toContain("add the CA that members serve to ca.crt in the Secrets of clients");
     expect(recorded).toEqual(planned);
     expect(clients.pods.map(({ pod }) => certificatesOf(pod.process!.bundle).length)).toEqual([2, 2]);
@@ -162,6 +162,6 @@ describe("a change that an application would not survive is refused", () => {
   test("if the server gets a CA that the client's issuer does not have", async () => {
     const story = await begin(NEW_CA, { replicas: 1 });
     const certificates = [{ alias: "server", issuerRef: { name: "ca-b", kind: "Issuer" } }];
-    await expect(shown(story, "from", { ...CA_A, ...PAUSE, certificates })).rejects.toThrow(/has another issuer/);
+    await expect(shown(story, "from", { ...CA_A, ...PAUSE, certificates })).rejects.toThrow(/has a different issuer/);
   });
 });

@@ -33,7 +33,7 @@ test.each(CHANGES)("a unit that cannot start is taken back, with %s", async (_, 
   const scenario = new HostsScenario(3, []);
   await scenario.until(from);
   const [error] = await scenario.attempts({ ...to, snapshotCount: 13 }, 1);
-  expect(error).toMatch(/^db-\d cannot start: .*invalid flag\n.*\n.*the former unit again/);
+  expect(error).toMatch(/^db-\d cannot start: .*invalid flag\n.*\n.*the previous unit again/);
   expect(serving(scenario)).toBe(3);
   await repairs(scenario, to);
 });
@@ -58,7 +58,7 @@ test.each([{}, { ca: "a" }])(
     await scenario.until(tls);
     await scenario.until(goal);
     expect(await scenario.attempts({ ...goal, snapshotCount: 13 }, 1)).toEqual([
-      expect.stringContaining("former unit again"),
+      expect.stringContaining("previous unit again"),
     ]);
     expect(serving(scenario)).toBe(3);
     await repairsAsPreviewed(scenario, goal);
@@ -113,7 +113,7 @@ describe("members that run, and cannot reach each other", () => {
 
   test.each([
     ["is still wrong", 17, /run without a leader.*firewalls/, 3],
-    ["cannot start", 13, /cannot start.*restored the former unit/s, 6],
+    ["cannot start", 13, /cannot start.*restored the previous unit/s, 6],
   ])("are told so if the config %s", async (_, snapshotCount, message, restarts) => {
     const scenario = await cutOff({ ca: "a" });
     expect(await scenario.attempts({ ca: "a", snapshotCount }, 1)).toEqual([expect.stringMatching(message)]);

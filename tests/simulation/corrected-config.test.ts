@@ -172,7 +172,7 @@ describe("a template that cannot start", () => {
     ["image", /^db-2 cannot start: the image example.org\/typo:v3.7.3 cannot be pulled .*\nCorrect etcd:image/],
     ["flag", /^db-2 cannot start: etcd ended with exit code 1: invalid flag\n/],
     ["memory", /^db-2 cannot start: etcd was OOMKilled at its memory limit of 64Mi\n/],
-    ["node", /^db-2 cannot start: no node takes the pod/],
+    ["node", /^db-2 cannot start: no node can run the pod/],
   ])("a wrong %s costs no member, however often the update runs", async (name, message) => {
     const scenario = await Scenario.settled(tlsSpec());
     for (const _ of [1, 2]) {

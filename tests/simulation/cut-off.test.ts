@@ -112,7 +112,7 @@ describe.each([false, true])("with mTLS and users: %p", (isSecure) => {
 
   test.each(["image", "flag", "node"])("a wrong %s is taken back, so they recover with the network", async (name) => {
     const operator = await cutOff({ isSecure, config: { rollout: { stepTimeout: "2m" } } });
-    expect(await operator.fails(MISTAKES[name])).toMatch(/cannot start.*restored the former pod template/s);
+    expect(await operator.fails(MISTAKES[name])).toMatch(/cannot start.*restored the previous pod template/s);
     const { network, raft } = operator.world;
     network.blindFlags.clear();
     raft.changed();

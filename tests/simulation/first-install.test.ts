@@ -47,9 +47,9 @@ function destroy({ world, state }) {
 
 test.each([
   ["image", /^db-0, db-1, db-2 cannot start: the image .* cannot be pulled .*\nCorrect etcd:image/],
-  ["node", /^db-0, db-1, db-2 cannot start: no node takes the pod .*\n.*etcd:resources.requests or etcd:pod/],
+  ["node", /^db-0, db-1, db-2 cannot start: no node can run the pod .*\n.*etcd:resources.requests or etcd:pod/],
   ["class", /^PersistentVolumeClaim data-db-0, .* get no volume: etcd:storage.class = "absent".*exist: standard/],
-  ["domain", /^db-0, db-1, db-2 run, but do not reach each other .*corp.invalid\nSet etcd:clusterDomain/],
+  ["domain", /^db-0, db-1, db-2 are running, but cannot reach each other .*corp.invalid\nSet etcd:clusterDomain/],
 ])("a creation with a wrong %s names the key, and the corrected config creates the cluster", async (name, message) => {
   const scenario = await failed(config(ALL[name]));
   expect(scenario.error.message).toMatch(message);

@@ -87,7 +87,7 @@ test("a restore is declined if somebody else's claim has the name that its test 
   volumes.leave(volumes.ordinalOf(name), "by hand");
   const restore = { snapshot: "db-20260101T030000Z.db" };
   const outcome = await scenario.once(config({ backup: { ...backup, restore } })).then(warned, String);
-  expect(outcome).toContain(`is not carried out: this would delete PersistentVolumeClaim ${name}`);
+  expect(outcome).toContain(`is skipped: this would delete PersistentVolumeClaim ${name}`);
   expect(volumes.originOf(name)).toBe("by hand");
 });
 

@@ -136,7 +136,7 @@ test("new hosts and another CA are refused together", async () => {
   await scenario.until({ ca: "a" });
   await scenario.until({ ca: "a", hosts: [1] });
   const [ending] = await scenario.attempts({ ca: "b" }, 1);
-  expect(ending).toMatch(/^etcd:hosts: cannot get new addresses together with another CA/);
+  expect(ending).toMatch(/^etcd:hosts: cannot get new addresses during a CA rotation/);
   expect(scenario.world.raft.members).toHaveLength(1);
 });
 

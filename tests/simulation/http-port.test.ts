@@ -29,9 +29,9 @@ test("Services, the NetworkPolicy and the URLs have the port", () => {
 });
 
 test.each([
-  [{ settings: { httpPort: 2381 } }, "httpPort = 2381: is a port that the members use"],
+  [{ settings: { httpPort: 2381 } }, "httpPort = 2381: is a port that the members already use"],
   [{ settings: { httpPort: 80 } }, "from 1024 to 65535"],
-  [{ ...KEY, pod: { sidecars: [{ name: "a", image: "a", ports: [{ containerPort: 2383 }] }] } }, "is a port of etcd"],
+  [{ ...KEY, pod: { sidecars: [{ name: "a", image: "a", ports: [{ containerPort: 2383 }] }] } }, "is used by etcd"],
   [{ extraArgs: { "listen-client-http-urls": "https://0.0.0.0:2383" } }, "Use etcd:settings.httpPort"],
 ])("%j is refused", (config, message) => {
   expect(() => plainSpec(3, config)).toThrow(message);

@@ -81,7 +81,7 @@ describe("if db-1 is connected to a member, but its next dial fails", () => {
   test("the update gives up after the second attempt, and the next one finishes", async () => {
     const scenario = await failingDials("db-2", 300_000);
     await expect(scenario.once(restarted(3))).rejects.toThrow(
-      "db-0 has taken the leadership back: db-1 cannot dial db-2",
+      "db-0 has become the leader again: db-1 cannot dial db-2",
     );
     expect(scenario.invariants.moves).toHaveLength(4);
     scenario.world.timeline.advance(300_000);

@@ -79,7 +79,7 @@ describe("an etcd with TLS", () => {
     const { planned, recorded, preview } = await scenario.once(wanted());
     expect(planned).toEqual(expect.arrayContaining(grow(3)));
     expect(recorded).toEqual(planned);
-    expect(preview.notes.join("\n")).toMatch(/checks whether they fit before it adds any member/);
+    expect(preview.notes.join("\n")).toMatch(/checks that they are compatible before it adds any member/);
     const removed = await scenario.once(wanted(true));
     expect(removed.recorded).toEqual(removed.planned);
     scenario.checkReached(wanted(true));

@@ -40,7 +40,7 @@ test.each(["another issuer", "next generation of tls.issuer", "next generation o
     for (let update = 0; update < 5; update++) {
       story.world.passTime(quarter);
       const { preview } = await story.step(story.spec("to", PAUSE));
-      expect(preview.warnings.join()).toContain("pauses the change of the CA");
+      expect(preview.warnings.join()).toContain("pauses the CA rotation");
       // It gets renewed certificates, and goes on trusting the old CA alone.
       clients.reloadOutside(story.spec("to"));
       clients.outside = { ...clients.outside!, bundle };

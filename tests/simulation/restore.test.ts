@@ -36,7 +36,7 @@ describe("a snapshot replaces the data of a running cluster", () => {
     const { planned, recorded, preview } = await scenario.once(spec);
     expect(dataSteps(planned)).toEqual([...steps(), ...[1, 2].flatMap((ordinal) => added(`db-${ordinal}`))]);
     expect(recorded).toEqual(planned);
-    expect(preview.notes.join("\n")).toMatch(/writes after the present data was saved are lost/);
+    expect(preview.notes.join("\n")).toMatch(/writes after the current data was saved are lost/);
     expect(scenario.world.jobs.restored).toBe(SNAPSHOT);
     expect(scenario.world.raft.members.some(({ id }) => former.includes(id))).toBe(false);
     scenario.checkReached(spec);
@@ -127,10 +127,10 @@ describe("nothing is stopped", () => {
     world.timeline.advance(60_000);
     const declined = await previewOf(scenario, restoring(plainSpec()));
     expect(declined.plan).toEqual([`record as declined: etcd:backup.restore.snapshot: ${SNAPSHOT}`]);
-    expect(declined.warnings?.join()).toMatch(/the present data cannot be saved.*etcd:backup.restore.discard/);
+    expect(declined.warnings?.join()).toMatch(/the current data cannot be saved.*etcd:backup.restore.discard/);
     const { plan, notes } = await previewOf(scenario, restoring(plainSpec(), SNAPSHOT, true));
     expect(plan).not.toContain(steps()[1]);
-    expect(notes.join("\n")).toMatch(/the present data is lost/);
+    expect(notes.join("\n")).toMatch(/the current data is lost/);
   });
 
   test("if a new cluster finds the volumes of an earlier one", async () => {
@@ -139,7 +139,7 @@ describe("nothing is stopped", () => {
     const metadata = { name: "data-db-1" };
     scenario.world.surroundings.set("PersistentVolumeClaim/data-db-1", { apiVersion: "v1", kind: "", metadata });
     await expect(previewOf(scenario, spec, undefined)).rejects.toThrow(
-      /etcd:backup.restore.snapshot.*volumes of an earlier cluster.*delete pvc data-db-1/,
+      /etcd:backup.restore.snapshot.*volumes of a previous cluster.*delete pvc data-db-1/,
     );
   });
 });

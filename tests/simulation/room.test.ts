@@ -48,7 +48,7 @@ test("the invariant fails if a member is stopped all the same", async () => {
   const scenario = await Scenario.settled(plain);
   scenario.world.room.close("cordon", HOUR_MS);
   const skipping = plainSpec(3, { rollout: { ...rollout, restart: "1", skipChecks: ["nodes"] } });
-  await expect(scenario.once(skipping)).rejects.toThrow(/The former pod template has not helped/);
+  await expect(scenario.once(skipping)).rejects.toThrow(/The previous pod template has not helped/);
   expect(scenario.invariants.broken).toEqual([expect.stringContaining("although its next pod meets a cordon")]);
 });
 
@@ -57,7 +57,7 @@ test("a member whose new pod does not start comes back, and the revert restarts 
   const broken = plainSpec(3, { rollout, pod: { volumes: [{ name: "settings", configMap: { name: "gone" } }] } });
   scenario.world.configMaps.set("gone", { metadata: { name: "gone" }, data: {} });
   scenario.faults.onCall = () => scenario.invariants.evictions.length > 0 && scenario.world.configMaps.delete("gone");
-  await expect(scenario.once(broken)).rejects.toThrow("the former pod template again, and all members serve");
+  await expect(scenario.once(broken)).rejects.toThrow("the previous pod template again, and all members serve");
   await scenario.once(plain);
   expect(new Set(scenario.invariants.evictions).size).toBe(1);
   scenario.checkReached(plain);
@@ -71,7 +71,7 @@ test("a second budget does not keep the update from bringing a member back", asy
   world.configMaps.set("gone", { metadata: { name: "gone" }, data: {} });
   scenario.faults.onCall = () =>
     invariants.evictions.length > 1 && world.configMaps.delete("gone") && world.room.close("budget", HOUR_MS);
-  await expect(scenario.once(broken)).rejects.toThrow("the former pod template again, and all members serve");
+  await expect(scenario.once(broken)).rejects.toThrow("the previous pod template again, and all members serve");
   await expect(scenario.once(plain)).rejects.toThrow("the PodDisruptionBudgets db and platform select");
   expect(world.pods.filter(({ ready }) => ready)).toHaveLength(3);
   world.room.open();

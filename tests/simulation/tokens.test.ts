@@ -208,7 +208,7 @@ test("a workload that does not come back fails one update, and not the next, whi
   const story = await PasswordStory.begin();
   story.application("app").isBroken = true;
   await expect(story.once(story.spec(RESTART))).rejects.toThrow(/deployment\/app to be available with a new token/);
-  expect((await story.once(story.spec(RESTART))).warnings.join()).toContain("so the update goes on");
+  expect((await story.once(story.spec(RESTART))).warnings.join()).toContain("so the update continues");
   expect((await previewOf(story, story.spec(RESTART))).changed).toEqual([]);
 });
 

@@ -43,7 +43,7 @@ describeOnCluster("tls.pauseCAChange", () => {
     expect(cas).toContain(fingerprints(before.ca)[0]);
     expect([isOld(await served()), isOld(await stored(client))]).toEqual([true, false]);
     const { stdout } = await current().stack.preview({ expectNoChanges: true, asOnTerminal: true });
-    expect(stdout).toContain("pauses the change of the CA");
+    expect(stdout).toContain("pauses the CA rotation");
   }
 
   async function expectRotation(token: string): Promise<void> {

@@ -41,7 +41,7 @@ describeOnCluster("faults: an issuer whose CA is not visible", () => {
       await stack.set({ "etcd:tls.rotate": "once" });
       const { stdout } = await stack.preview();
       expect(stdout).toContain("ask StrictIssuer strict");
-      expect(stdout).toContain("the update may need restarts that the preview cannot foresee");
+      expect(stdout).toContain("the update may need restarts that the preview cannot predict");
       // The preview assumes the same CA, so it cannot list the pod template, which has the trust bundle's revision.
       expect(await differencesFromPreview(run.start())).toEqual([
         expect.stringMatching(/:StatefulSet etcd: the preview listed .*, but the update made "update" \(.*\bspec\b/),

@@ -25,7 +25,7 @@ describeOnCluster("faults: members that cannot start or serve", () => {
       await stack.set({ "etcd:image": `localhost/no-such:v${DEFAULT_VERSION}` });
       const printed = await run.start().fail();
       expect(printed).toMatch(/etcd-\d cannot start: the image localhost\/no-such\S+ cannot be pulled/);
-      expect(printed).toContain("the former pod template again, and all members serve");
+      expect(printed).toContain("the previous pod template again, and all members serve");
       stack.restoreConfig(before);
       expect((await stack.preview()).stdout).toContain("Plan: no member restarts");
     },

@@ -8,7 +8,7 @@ const REFUSED: { set: Record<string, string>; says: RegExp }[] = [
   { set: { "etcd:replicas": "5" }, says: /of 3 members.*Set etcd:replicas to 3/s },
   {
     set: { "etcd:tls.issuerRef.name": "etcd-ca" },
-    says: /their members know each other by http.*change that when it runs/s,
+    says: /their members know each other by http.*change that once it is running/s,
   },
 ];
 
@@ -40,7 +40,7 @@ describeOnCluster("faults: volumes of an earlier cluster", () => {
       await stack.destroy();
       for (const claim of ["data-etcd-0", "data-etcd-2"])
         await kube.delete("v1", "PersistentVolumeClaim", claim, namespace);
-      const says = /of the 3 volumes of an earlier cluster only 1 exists \(PersistentVolumeClaim \S+\/data-etcd-1\)/;
+      const says = /of the 3 volumes of a previous cluster, only 1 exists \(PersistentVolumeClaim \S+\/data-etcd-1\)/;
       await expectRefused(current(), {}, says);
       const annotations = { "pulumi-etcd/members": null };
       await kube.edit("v1", "PersistentVolumeClaim", "data-etcd-1", namespace, { metadata: { annotations } });

@@ -134,7 +134,7 @@ describeOnCluster("4 GB of data, and the default timeouts", () => {
       const operation = `defragment three members, one with a disk of ${SLOW / 1e6} MB/s`;
       const { seconds, log } = await update(operation, { "etcd:maintenance.defragment": "1" }).finally(speedUp);
       expect(seconds).toBeGreaterThan(300);
-      expect(log).toMatch(/etcd-1 defragments its database \(\d+ s\)/);
+      expect(log).toMatch(/etcd-1 is defragmenting its database \(\d+ s\)/);
     },
     LONG_MS,
   );

@@ -55,7 +55,7 @@ export const DATA: Stories = {
     async "a quota that is still too small restarts nobody, and is raised further"(operator) {
       await operator.begin(quota("50Mi"));
       raiseAlarm(operator, "keys");
-      expect(await operator.fails(quota("80Mi"))).toContain("does not end the alarm NOSPACE");
+      expect(await operator.fails(quota("80Mi"))).toContain("does not clear the NOSPACE alarm");
       expect(operator.scenario.invariants.evictions).toEqual([]);
       await operator.succeeds(quota("1Gi"));
     },

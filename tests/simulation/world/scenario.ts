@@ -200,7 +200,7 @@ export class Scenario {
         this.failures.push(error instanceof EngineKilled ? "killed" : `${error.name}: ${error.message}`);
         if (error.message.includes(WRONG_CLOCK)) this.world.clockOffset = 0;
         if (error.message.includes(EDITED_IMAGE)) this.world.people.restoreImage();
-        const isTooEarly = error.message.includes("Leave it out while TLS is added");
+        const isTooEarly = error.message.includes("Remove it when adding TLS");
         if (isTooEarly) asked = JSON.parse(JSON.stringify({ ...asked, tls: { ...asked.tls, rotate: undefined } }));
         const advised = isTooEarly || deleteVolumes(this.world, error.message);
         if (this.faults.killsAlone && !(error instanceof EngineKilled) && !advised)

@@ -73,7 +73,7 @@ describe("the owner of the cluster", () => {
       expect(failures[0]?.reason).toContain(`belongs to ${OWNER}`);
       const adopting = await identity.check({}, { ...inputs, dryRun: true, adopt: OWNER });
       expect(adopting.failures).toEqual([]);
-      expect(reported).toEqual([`take StatefulSet data/db over from ${OWNER}`]);
+      expect(reported).toEqual([`adopt StatefulSet data/db from ${OWNER}`]);
       expect(await identity.diff("id", { ...adopting.inputs, __adopts: false }, adopting.inputs)).toEqual({
         changes: true,
       });
@@ -131,7 +131,7 @@ describe("an explicit provider", () => {
   test("must connect to the same cluster as the engine", async () => {
     await assertSameCluster(seen("a"), { kubeSystem: "a" });
     await expect(assertSameCluster(seen("b"), { kubeSystem: "a" })).rejects.toThrow(
-      /^provider: .* connects to another Kubernetes cluster/,
+      /^provider: .* connects to a different Kubernetes cluster/,
     );
   });
 

@@ -175,7 +175,7 @@ describe("with the key of an existing CA", () => {
 
   test.each([
     [{ caKey: key }, /caKey: holds a key that does not belong to its certificate/],
-    [{ ca: server.certificate, caKey: key }, /caKey: belongs to CN=server, which is no CA/],
+    [{ ca: server.certificate, caKey: key }, /caKey: belongs to CN=server, which is not a CA/],
     [{ ca: undefined }, /ca: is required with caKey/],
     [{ tls: { ca: {} } }, /caKey: cannot be combined with etcd:tls.ca/],
     [{ certificates: { server } }, /caKey: cannot be combined with certificates/],

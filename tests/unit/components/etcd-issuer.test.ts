@@ -124,7 +124,7 @@ describe("the check before the objects of an issuer", () => {
       owned("theirs"),
       {},
       inputs(),
-      "Issuer shop-ca-1 exists already and belongs to theirs",
+      "Issuer shop-ca-1 already exists and belongs to theirs",
     ],
     ["a parent that does not exist", {}, {}, below, 'issuerRef.name = "company": Issuer shop/company does not exist'],
     ["the same in the update of a program that was to create it", {}, {}, { ...below, awaits: true }, "does not exist"],

@@ -58,7 +58,7 @@ test("the summary has the steps of all resources in their order, under the compo
     "3. reissue the Certificates a, b",
     "4. rolling restart 2: db-1, db-0, db-2 (21 s)",
     "5. users: update the roles of app; create the user app",
-    "Finished in 42 s, with 6 restarts of members.",
+    "Finished in 42 s, with 6 member restarts.",
     "Due soon.",
   ]);
   expect(new Set(log.mock.calls.map(([{ urn }]) => urn))).toEqual(new Set([CLUSTER]));
@@ -72,10 +72,10 @@ test("the status begins with the member and the progress, also while it waits, u
   update.progress("waiting for an application");
   update.begin({ step: { during: "replace", kind: "delete-volume", member: "db-2" } });
   expect(lines(true).slice(1)).toEqual([
-    "db-1 1/3, round 2: restarting",
-    "db-1 1/3, round 2: waiting for a pod",
-    "db-1 1/3 done, round 2: serving again",
-    "db-1 1/3 done, round 2: waiting for DNS",
+    "db-1 1/3, rolling restart 2: restarting",
+    "db-1 1/3, rolling restart 2: waiting for a pod",
+    "db-1 1/3 done, rolling restart 2: serving again",
+    "db-1 1/3 done, rolling restart 2: waiting for DNS",
     "waiting for an application",
     "db-2, replace: delete the volume of db-2",
   ]);

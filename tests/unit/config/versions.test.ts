@@ -77,7 +77,7 @@ describe("image and version", () => {
       {
         path: "etcd:image",
         value: "quay.io/coreos/etcd:v3.5.36",
-        rule: "has etcd 3.5.36, but etcd:version is 3.6.17: both must be of the same minor release",
+        rule: "has etcd 3.5.36, but etcd:version is 3.6.17: both must have the same minor version",
         fix: "Remove etcd:version if the image is right. Otherwise change or remove etcd:image",
       },
     ]);
@@ -107,12 +107,12 @@ describe("flags of each version", () => {
     ["3.7.3", "experimental-initial-corrupt-check", "Write `feature-gates: InitialCorruptCheck=true` or `=false`"],
     ["3.6.17", "enable-v2", expect.stringContaining("`etcdutl check v2store`")],
     ["3.7.3", "proxy-read-timeout", expect.stringContaining("the v2 proxy was removed")],
-    ["3.5.36", "feature-gates", "Write the flag `experimental-...` of the feature"],
-    ["3.5.36", "log-format", "Leave it out"],
-    ["3.5.36", "max-learners", "Leave it out"],
+    ["3.5.36", "feature-gates", "Use the feature's `experimental-...` flag"],
+    ["3.5.36", "log-format", "Remove it"],
+    ["3.5.36", "max-learners", "Remove it"],
     ["3.7.3", "experimental-warning-unary-request-duration", "Write `warning-unary-request-duration`"],
     ["3.7.3", "snapshot-counts", "Did you mean `snapshot-count`?"],
-    ["3.7.3", "qwertyuiop", "Write it as `etcd --help` prints it, or leave it out"],
+    ["3.7.3", "qwertyuiop", "Write it as `etcd --help` prints it, or remove it"],
   ])("etcd %s exits on --%s", (version, name, fix) => {
     expect(flag(version, { [name]: "1" })).toEqual({
       path: `etcd:extraArgs.${name}`,

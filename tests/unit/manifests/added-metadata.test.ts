@@ -42,7 +42,7 @@ test.each([
   ["labels", "pulumi-etcd/probe-of", /is reserved/],
   ["annotations", "pulumi-etcd/instance", /is reserved/],
   ["annotations", "cert-manager.io/issuer-name", /is reserved/],
-  ["annotations", "two words", /must be the name/],
+  ["annotations", "two words", /label or annotation name/],
 ])("%s cannot have %s", (field, key, rule) => {
   expect(() => specOf({ [field]: { [key]: "x" } })).toThrow(rule);
 });

@@ -188,7 +188,7 @@ test.each<[string, Record<string, unknown>, Setup, string]>([
     "an address that clients would lose",
     {},
     { arguments: ["--listen-client-urls=https://0.0.0.0:2379"] },
-    "etcd:hosts[controller-0].listenAddress: clients can reach controller-0 at 0.0.0.0 now, and could not any more. Set listenAddress to 0.0.0.0",
+    "etcd:hosts[controller-0].listenAddress: clients can reach controller-0 at 0.0.0.0 now, and would lose that access. Set listenAddress to 0.0.0.0",
   ],
   [
     "clients without TLS",

@@ -140,7 +140,7 @@ export class HostsScenario {
     const lost = raft.members.find(({ id, lost }) => lost && message.includes(`\`etcdctl member remove ${id}\``));
     if (lost && raft.hasQuorum()) raft.remove(lost.id);
     if (message.startsWith("etcd:rollout.replace") && message.includes("Leave it out until")) this.replace = undefined;
-    else if (/rollout\.replace/.test(message) && (learner || !message.includes("is not carried out")))
+    else if (/rollout\.replace/.test(message) && (learner || !message.includes("is skipped")))
       this.nameLostMember();
   }
 

@@ -108,7 +108,7 @@ test.each([
 ])("--new is refused with %s, because the members would begin without the data", async (key, config) => {
   const { code, error } = await synth(stackFile("elsewhere", { ...BASE, ...config }), "--new");
   expect(code).not.toBe(0);
-  expect(error).toContain(`--new does not go with etcd:${key}`);
+  expect(error).toContain(`--new cannot be used with etcd:${key}`);
 });
 
 test("has the Services, the NetworkPolicy, the PodMonitor and the CronJob that the config asks for", async () => {
@@ -145,7 +145,7 @@ test.each<[string, () => string[], string]>([
   [
     "a change that a preview refuses",
     () => ["--walk", stackFile("x", BASE), stackFile("y", { ...BASE, name: "other" })],
-    "cannot be changed once the cluster runs",
+    "cannot be changed on a running cluster",
   ],
   [
     "another number of members, which needs more than YAML",
@@ -165,7 +165,7 @@ test.each<[string, () => string[], string]>([
       stackFile("x", { ...BASE, tls: { issuerRef: { name: "a" } } }),
       stackFile("y", { ...BASE, tls: { issuerRef: { name: "b" } } }),
     ],
-    "Pass the CA of the new issuer with --ca, and that of the present one with --old-ca",
+    "Pass the CA of the new issuer with --ca, and the CA of the current issuer with --old-ca",
   ],
 ])("refuses %s", async (_, args, message) => {
   const { code, out, error } = await synth(...args());
@@ -186,7 +186,7 @@ test("--walk writes a folder for each stage, and the steps between them", async 
     "# 3-tls",
     "",
     "1. pass 2/2: register the peer URLs of db-1: http and https",
-    "2. apply the objects in this folder",
+    "2. apply the objects in this directory",
     "3. pass 2/2: restart db-1",
   ]);
   const { out } = await synth(files[1]!, "--ca", inFolder("a.pem"));

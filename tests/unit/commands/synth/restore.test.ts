@@ -67,9 +67,9 @@ test.each([
   [{ backup }, ["--restore", ""], "must be the name of a snapshot"],
   [{ replicas: 3 }, ["--restore", "a.db"], "needs etcd:backup"],
   [{ backup }, ["--restore", "a.db", "-o", folder], "must not be committed"],
-  [{ backup }, ["--restore", "a.db", "--stopped"], "--restore does not go with --stopped"],
-  [{}, ["--stopped", "--new"], "--stopped does not go with --new"],
-  [{}, ["--stopped", "--walk"], "--stopped does not go with --walk"],
+  [{ backup }, ["--restore", "a.db", "--stopped"], "--restore cannot be used with --stopped"],
+  [{}, ["--stopped", "--new"], "--stopped cannot be used with --new"],
+  [{}, ["--stopped", "--walk"], "--stopped cannot be used with --walk"],
 ])("%j with %j is refused", async (config, args, text) => {
   expect(await synth(config, ...args)).toMatchObject({ code: 1, out: "", error: expect.stringContaining(text) });
 });

@@ -49,7 +49,7 @@ describe("of several clusters", () => {
   test("one must be chosen", async () => {
     expect((await timeline(both())).error).toContain("--operation: orders.lastOperation, users.lastOperation");
     expect((await timeline(both(), "--operation", "users")).error).toContain(
-      "no operation is in the output users, but in orders.lastOperation, users.lastOperation",
+      "the output users has no operation. Use one of: orders.lastOperation, users.lastOperation",
     );
   });
 
@@ -89,7 +89,7 @@ describe("--writes", () => {
 
   test("names the line that is wrong", async () => {
     const { code, error } = await withWrites(`${JSON.stringify({ at, ms: 12 })}\n{"latency": 12}\n`);
-    expect([code, error]).toEqual([1, expect.stringMatching(/writes:2: a write must be like /)]);
+    expect([code, error]).toEqual([1, expect.stringMatching(/writes:2: a write must look like /)]);
   });
 
   test("refuses the log of another time", async () => {

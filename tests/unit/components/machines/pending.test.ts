@@ -189,7 +189,7 @@ describe("with DNS names", () => {
     guard.empty = ["etcd-0", "etcd-1"];
     expect(await guard.check(olds, news)).toContain("there is no data on etcd-0, etcd-1");
     guard.failures = ["set discardData"];
-    expect(await guard.check(olds, news)).toMatch(/`pulumi stack export` has failed.*\nset discardData$/);
+    expect(await guard.check(olds, news)).toMatch(/`pulumi stack export` failed.*\nset discardData$/);
   });
 });
 

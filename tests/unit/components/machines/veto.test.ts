@@ -45,7 +45,7 @@ test.each([
 
 test("a resource under several members cannot go", async () => {
   const last = cluster(3, () => ["etcd-0", "etcd-1"]);
-  await expect(guard.deleteFirst(last, 0)).rejects.toThrow("the machines of several members go at once");
+  await expect(guard.deleteFirst(last, 0)).rejects.toThrow("the machines of several members would be deleted at once");
 });
 
 test("a machine that is deleted already may be created, whatever the others do", async () => {

@@ -18,7 +18,7 @@ test.each([
 test.each([
   ["a smaller volume", { size: "8Gi" }, { size: "4096Mi" }, /etcd:backup\.volume\.size = "4096Mi": .* was 8Gi/],
   ["another class", { class: "slow" }, { class: "fast" }, /etcd:backup\.volume\.class = "fast": .*back to "slow"/],
-  ["no class", {}, { class: "fast" }, /etcd:backup\.volume\.class = "fast": .*Remove it again/],
+  ["no class", {}, { class: "fast" }, /etcd:backup\.volume\.class = "fast": .*Remove it, or/],
 ] as const)("%s is refused", (_, old, next, text) => {
   expect(() => classify(spec(old), spec(next))).toThrow(text);
 });

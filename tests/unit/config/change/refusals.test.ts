@@ -51,7 +51,7 @@ describe("refusals", () => {
       {},
       { storage: { size: "7.9Gi" } },
       "etcd:storage.size",
-      /less than before, which was 8Gi.* Set it back to 8Gi/,
+      /less than the current size, 8Gi.* Set it back to 8Gi/,
     ],
     ["StorageClass without a name", { storage: { class: "a" } }, {}, "etcd:storage.class", /Set it back to "a"/],
     ["cluster domain", {}, { clusterDomain: "k8s.local" }, "etcd:clusterDomain", /registered/],

@@ -6,7 +6,7 @@ const app = { name: "app", secretName: "etcd-app", permissions: [{ prefix: "/app
 
 test.each<[string, Record<string, unknown>, string, RegExp]>([
   ["a user twice", { auth: { secretName, users: [app, app] } }, "etcd:auth.users[1].name", /must be unique/],
-  ["root", { auth: { secretName, users: [{ ...app, name: "root" }] } }, "etcd:auth.users[0].name", /another user than/],
+  ["root", { auth: { secretName, users: [{ ...app, name: "root" }] } }, "etcd:auth.users[0].name", /must not be root/],
   [
     "a user who cannot prove who it is",
     { auth: { secretName, users: [{ name: "app" }] } },

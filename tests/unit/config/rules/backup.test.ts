@@ -15,11 +15,11 @@ test("the defaults keep seven snapshots in a volume that is created", () => {
 test.each<[string, Record<string, unknown>, string, RegExp]>([
   ["no schedule", { backup: {} }, "schedule", /is required/],
   ["a schedule in words", backup({ schedule: "every night" }), "schedule", /five fields.*`0 3 \* \* \* *`/],
-  ["a schedule that never runs", backup({ schedule: "0 0 31 2 *" }), "schedule", /runs again and again/],
+  ["a schedule that never runs", backup({ schedule: "0 0 31 2 *" }), "schedule", /recurring cron/],
   ["nothing to keep", backup({ retention: { count: 0 } }), "retention.count", /must be 1 or more/],
   ["an age in days", backup({ retention: { age: "30d" } }), "retention.age", /Go duration/],
   ["a short age", backup({ retention: { age: "5m" } }), "retention.age", /at least 1h/],
-  ["two kinds of retention", backup({ retention: { age: "720h", count: 3 } }), "retention.age", /Leave one of the two/],
+  ["two kinds of retention", backup({ retention: { age: "720h", count: 3 } }), "retention.age", /Remove one of the two/],
   ["the size of an existing volume", backup({ volume: { claim: "a", size: "1Gi" } }), "volume.size", /existing one: a/],
   ["the class of an existing volume", backup({ volume: { claim: "a", class: "b" } }), "volume.class", /existing one/],
   ["the volume of a member", backup({ volume: { claim: "data-etcd-0" } }), "volume.claim", /volume of a member/],
@@ -29,8 +29,8 @@ test.each<[string, Record<string, unknown>, string, RegExp]>([
     "volume.size",
     /etcd:backup.s3/,
   ],
-  ["a path as a bucket", backup({ s3: { bucket: "abc/def" } }), "s3.bucket", /belongs to `prefix`/],
-  ["a prefix with a slash", backup({ s3: { bucket: "abc", prefix: "/a" } }), "s3.prefix", /without slashes/],
+  ["a path as a bucket", backup({ s3: { bucket: "abc/def" } }), "s3.bucket", /belongs in `prefix`/],
+  ["a prefix with a slash", backup({ s3: { bucket: "abc", prefix: "/a" } }), "s3.prefix", /trailing slashes/],
   [
     "an endpoint with a path",
     backup({ s3: { bucket: "abc", endpoint: "https://a/b" } }),
@@ -42,7 +42,7 @@ test.each<[string, Record<string, unknown>, string, RegExp]>([
     "another file than a snapshot",
     backup({ restore: { snapshot: "../a.db" } }),
     "restore.snapshot",
-    /name of a snapshot/,
+    /a snapshot name/,
   ],
 ])("%s is refused", (_, raw, path, text) => {
   const found = problemsOf(raw);

@@ -24,7 +24,7 @@ describe("refusals", () => {
       /cannot be combined with a StatefulSet/,
     ],
     ["quantity", { storage: { size: "8GB" } }, "etcd:storage.size", /quantity/],
-    ["no storage", { storage: { size: "0" } }, "etcd:storage.size", /more than 0/],
+    ["no storage", { storage: { size: "0" } }, "etcd:storage.size", /greater than 0/],
     [
       "limit below the request",
       { resources: { requests: { cpu: "1" }, limits: { cpu: "500m" } } },
@@ -74,7 +74,7 @@ describe("refusals", () => {
       "etcd:rollout.replace",
       /etcd-0, etcd-1, etcd-2/,
     ],
-    ["a token without a member", { rollout: { replace: "/2" } }, "etcd:rollout.replace", /name of a member/],
+    ["a token without a member", { rollout: { replace: "/2" } }, "etcd:rollout.replace", /a member name/],
     ["no time for a step", { rollout: { stepTimeout: "0s" } }, "etcd:rollout.stepTimeout", /must be at least 1s/],
     [
       "no time for cert-manager",

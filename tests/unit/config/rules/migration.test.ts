@@ -9,7 +9,7 @@ test("the old members stay by default", () => {
 });
 
 test.each([
-  ["its own StatefulSet", { name: "legacy" }, /etcd:migrate.statefulSet = "legacy".*must be another StatefulSet/],
+  ["its own StatefulSet", { name: "legacy" }, /etcd:migrate.statefulSet = "legacy".*must not be this cluster's own StatefulSet/],
   ["a NetworkPolicy", { networkPolicy: {} }, /etcd:networkPolicy.*would cut off/],
   [
     "a restore",
@@ -22,7 +22,7 @@ test.each([
 });
 
 test("only a new cluster can join another etcd", () => {
-  expect(() => classify(spec({}), spec({ migrate }))).toThrow(/etcd:migrate.statefulSet = "legacy".*only for a new/);
+  expect(() => classify(spec({}), spec({ migrate }))).toThrow(/etcd:migrate.statefulSet = "legacy".*only to a new/);
   expect(() => classify(spec({ migrate }), spec({ migrate: { statefulSet: "other" } }))).toThrow(/back to legacy/);
 });
 

@@ -27,7 +27,7 @@ test.each<[string, Record<string, unknown>, string, RegExp]>([
       pod: { sidecars: [{ name: "a", image: "a", ports: [{ containerPort: 2382 }] }] },
     },
     "pod.sidecars[0].ports[0].containerPort",
-    /port of etcd/,
+    /is used by etcd/,
   ],
 ])("%s is refused", (_, raw, path, text) => {
   const found = problemsOf(raw);

@@ -62,7 +62,7 @@ describe("sources of certificates", () => {
       ca({ duration: "100h" }),
       "etcd:tls.ca.duration",
       "100h",
-      /not be shorter than the duration of the server certificate, which is 8760h\. Lengthen it/,
+      /not be shorter than the duration of the server certificate, which is 8760h\. Increase it/,
     ],
     [
       "a CA key with the wrong size",
@@ -104,14 +104,14 @@ describe("sources of certificates", () => {
       own({ issuerRef }),
       `${LEAF}.issuerRef`,
       { apiGroup: "cert-manager.io", kind: "Issuer", name: "ca" },
-      /cannot be combined with etcd:tls\.ca, which issues every certificate\. Leave it out/,
+      /cannot be combined with etcd:tls\.ca, which issues every certificate\. Remove it/,
     ],
     [
       "e-mail addresses, which @pulumi/tls does not support",
       own({ emailAddresses: ["a@example.org"] }),
       `${LEAF}.emailAddresses`,
       ["a@example.org"],
-      /cannot be combined with etcd:tls\.ca: @pulumi\/tls supports only.*\. Leave it out, or use a cert-manager issuer/,
+      /cannot be combined with etcd:tls\.ca: @pulumi\/tls supports only.*\. Remove it, or use a cert-manager issuer/,
     ],
     [
       "a rotation policy for keys",
@@ -140,7 +140,7 @@ describe("sources of certificates", () => {
       own({ duration: "87601h" }),
       `${LEAF}.duration`,
       "87601h",
-      /not be longer than the CA's, which is 87600h\. Shorten it, or lengthen/,
+      /not be longer than the CA's, which is 87600h\. Shorten it, or increase/,
     ],
     [
       "a certificate with the name of its CA",
@@ -169,7 +169,7 @@ describe("sources of certificates", () => {
       ca({}, { certificates: [{ alias: "peer", sameAs: "server" }] }),
       `${LEAF}.sameAs`,
       "server",
-      /only possible for the alias client\. Leave it out/,
+      /allowed only for the `client` alias\. Remove it/,
     ],
     [
       "sameAs with another certificate than the server's",
@@ -190,7 +190,7 @@ describe("sources of certificates", () => {
       secrets({}, { certificates: [{ alias: "peer" }] }),
       "etcd:tls.certificates",
       undefined,
-      /issued elsewhere\. Leave it out/,
+      /issued elsewhere\. Remove it/,
     ],
     [
       "rotation of certificates that are issued elsewhere",

@@ -208,13 +208,13 @@ describe("refusals of TLS settings", () => {
       "certificate with a wrong letter",
       tls({ trustedCAs: [{ pem: CA_A.replaceAll("MIIB", "MIIC") }] }),
       "etcd:tls.trustedCAs[0].pem",
-      /that can be read/,
+      /only readable certificates/,
     ],
     [
       "one valid certificate and one that is cut off",
       tls({ trustedCAs: [{ pem: `${CA_A}${CA_B.slice(0, 200)}` }] }),
       "etcd:tls.trustedCAs[0].pem",
-      /that can be read/,
+      /only readable certificates/,
     ],
     [
       "reference without a name",

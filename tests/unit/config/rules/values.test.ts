@@ -13,7 +13,7 @@ describe("values of etcd's flags", () => {
     ["snapshot-count", "10,000", "Write `10000`"],
     ["snapshot-count", "1e5", "Write `100000`"],
     ["snapshot-count", "+5", "Write `5`"],
-    ["snapshot-count", 1.5, "Write such a number"],
+    ["snapshot-count", 1.5, "Write a plain number"],
     ["snapshot-count", -1, "at least 0"],
     ["max-concurrent-streams", 2 ** 32, "at most 4294967295"],
     ["max-request-bytes", 10, "bytes of at least 32"],

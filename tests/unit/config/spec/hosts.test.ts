@@ -108,7 +108,7 @@ test.each([
   [{ hosts, dataDir: "/var/lib/../etcd" }, "etcd:dataDir: must be an absolute path"],
   [{ hosts, dataDir: "/var/lib/$(reboot)" }, "etcd:dataDir: must be an absolute path"],
   [{ hosts, service: "etcd;reboot" }, "etcd:service: must be the name of a systemd unit"],
-  [{ hosts, user: "Etcd" }, "etcd:user: must be the name of a user"],
+  [{ hosts, user: "Etcd" }, "etcd:user: must be a user name"],
   [{ hosts, binary: { file: "./etcd" } }, "etcd:binary.sha256: is required"],
   [{ hosts, binary: { sha256 } }, "etcd:binary.file: is required"],
   [

@@ -33,5 +33,5 @@ test.each([
 
 test("a policy that forbids it does not stop the update", async () => {
   const lines = await refresh([{ name: "orders" }], () => Promise.reject(new Failure("forbidden", "denied")));
-  expect(lines).toEqual([expect.stringMatching(/within two minutes: denied$/)]);
+  expect(lines).toEqual([expect.stringMatching(/two minutes for their new files: denied$/)]);
 });

@@ -103,7 +103,7 @@ describe("the wait for cert-manager reports a Certificate that is", () => {
 
   test.each<[string, (scenario: Scenario, certificate: { status?: object }) => void, string]>([
     ["gone", ({ world }) => void world.certManager.certificates.delete(name), "it does not exist"],
-    ["not processed yet", (_, certificate) => void delete certificate.status, "cert-manager has not looked at it yet"],
+    ["not processed yet", (_, certificate) => void delete certificate.status, "cert-manager has not processed it yet"],
     [
       "Ready for an older generation",
       status({ type: "Ready", status: "True", observedGeneration: 0 }),

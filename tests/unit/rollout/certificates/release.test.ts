@@ -22,7 +22,7 @@ describe("a Secret's name can be used for a certificate only if the Secret is", 
     orphan(scenario, madeFor);
     const claim = scenario.faults.run((ports) => claimSecret(ports, secret));
     if (granted) await expect(claim).resolves.toBeUndefined();
-    else await expect(claim).rejects.toThrow("Secret data/db-peer-cert exists already and was not made for");
+    else await expect(claim).rejects.toThrow("Secret data/db-peer-cert already exists and was not created for");
   });
 
   test("not one without annotations", async () => {
@@ -30,7 +30,7 @@ describe("a Secret's name can be used for a certificate only if the Secret is", 
     orphan(scenario);
     delete scenario.world.certManager.secrets.get(secret.secretName)!.object.metadata.annotations;
     const claim = scenario.faults.run((ports) => claimSecret(ports, secret));
-    await expect(claim).rejects.toThrow("Secret data/db-peer-cert exists already and was not made for");
+    await expect(claim).rejects.toThrow("Secret data/db-peer-cert already exists and was not created for");
   });
 
   test.each([
@@ -44,7 +44,7 @@ describe("a Secret's name can be used for a certificate only if the Secret is", 
       await claimSecret(ports, secret);
     });
     if (granted) await expect(claim).resolves.toBeUndefined();
-    else await expect(claim).rejects.toThrow("Secret data/db-peer-cert exists already and was not made for");
+    else await expect(claim).rejects.toThrow("Secret data/db-peer-cert already exists and was not created for");
   });
 
   test("missing", async () => {

@@ -11,7 +11,7 @@ const certificate = (conditions: object[], status: object = {}) =>
 
 test.each<[string, object[], object, string | undefined]>([
   ["Ready", [{ type: "Ready", status: "True" }], {}, undefined],
-  ["no conditions", [], {}, "cert-manager has not looked at it yet (is it running?)"],
+  ["no conditions", [], {}, "cert-manager has not processed it yet (is it running?)"],
   ["Ready without a reason", [{ type: "Ready", status: "False" }], {}, "not Ready"],
   ["not Ready, with a reason but no message", [{ type: "Ready", status: "False", reason: "Expired" }], {}, "Expired"],
   [
@@ -26,7 +26,7 @@ test.each<[string, object[], object, string | undefined]>([
 
 test("an object without status was created a moment ago", () => {
   const { status: _, ...made } = certificate([]) as { status: object };
-  expect(notIssued(made as never)).toContain("has not looked at it yet");
+  expect(notIssued(made as never)).toContain("has not processed it yet");
 });
 
 test("a request that waits for its issuer is explained with the issuer's name and message", async () => {

@@ -111,7 +111,7 @@ describe("if etcd's authentication is on,", () => {
     const error = await scenario.faults
       .run((ports) => previewRollout(denying(ports), { spec: tlsSpec(3, auth), owner: OWNER }))
       .catch((caught: unknown) => caught);
-    expect((error as Refusal).message).toContain("Grant it the role root (`etcdctl user grant-role deployer root`)");
+    expect((error as Refusal).message).toContain("Grant it the root role (`etcdctl user grant-role deployer root`)");
   });
 
   test("TLS can be added and removed with the right user", async () => {

@@ -63,7 +63,7 @@ test.each([
   ["the owner of an EtcdIssuer", { annotations: { [OWNER]: "acme/shop/dev" } }],
 ])("an object with %s is refused", async (_, metadata) => {
   const search = findExisting(cluster(live("Service etcd", metadata)), wanted, { recorded: record([]), isNew: true });
-  await expect(search).rejects.toThrow("Service shop/etcd exists already, and this component did not create it");
+  await expect(search).rejects.toThrow("Service shop/etcd already exists, and this component did not create it");
 });
 
 test("an object that the state has under another URN is not imported, since Pulumi would delete it afterwards", async () => {

@@ -19,7 +19,7 @@ const [issuer, given, own] = [tlsSpec(), givenSpec(), ownCaSpec()];
 
 test.each<[string, EtcdSpec, LeafTerm]>([
   ["etcd:tls.secrets.server: the certificate in Secret", given, leaf(-80, 10)],
-  ["has expired on 2029-12-31", given, leaf(-90, -1)],
+  ["expired on 2029-12-31", given, leaf(-90, -1)],
   ["Put a renewed one there", given, leaf(0, 1, { isFirst: true })],
   ["the CA of the certificates expires on 2030-01-11", given, leaf(0, 90, { caEnds: at(10) })],
   ["the CA of Issuer data/ca expires", issuer, leaf(0, 90, { caEnds: at(10), ...renewed(60) })],

@@ -24,8 +24,8 @@ test.each([
 test.each([
   ["Issuer", undefined, /^$/],
   ["Issuer", { annotations: { [OWNER]: "our/stack" } }, /^$/],
-  ["Issuer", { annotations: { [OWNER]: "their/stack" } }, /exists already and belongs to their\/stack/],
-  ["ClusterIssuer", {}, /ClusterIssuer \S+ exists already and belongs to somebody else/],
+  ["Issuer", { annotations: { [OWNER]: "their/stack" } }, /already exists and belongs to their\/stack/],
+  ["ClusterIssuer", {}, /ClusterIssuer \S+ already exists and belongs to somebody else/],
 ])("an %s of that name with %j", async (kind, metadata, expected) => {
   const get = jest.fn(async () => metadata && { metadata });
   expect(await text(foreignIssuerProblems({ kube: { get } }, { ...own, kind }, "our/stack"))).toMatch(expected);

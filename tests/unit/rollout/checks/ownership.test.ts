@@ -66,7 +66,7 @@ describe("before an update does anything else", () => {
     await scenario.faults.run(async (ports) => {
       await expect(claimCluster(ports, spec, claim)).rejects.toThrow(Refusal);
       const step = await claimCluster(ports, spec, { ...claim, adopt: OWNER });
-      expect(step).toBe(`take StatefulSet data/db over from ${OWNER}`);
+      expect(step).toBe(`adopt StatefulSet data/db from ${OWNER}`);
     });
   });
 
@@ -107,7 +107,7 @@ describe("before an update does anything else", () => {
       const kube = override(ports.kube, { get: async () => live });
       const demanded = assertOwnNamespace({ ...ports, kube }, spec);
       if (accepted) await demanded;
-      else await expect(demanded).rejects.toThrow(/etcd:createNamespace = true: the namespace data exists already/);
+      else await expect(demanded).rejects.toThrow(/etcd:createNamespace = true: the namespace data already exists/);
     });
   });
 });

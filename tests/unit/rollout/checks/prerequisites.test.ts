@@ -167,7 +167,7 @@ describe("the existing workload", () => {
   test("is refused if another stack owns it", async () => {
     const [problem] = checkOwnership(plainSpec(3), { owner: "organization/other/stack" }, await live());
     expect(problem).toMatchObject({ path: "etcd:name", value: "db" });
-    expect(problem?.rule).toBe(`StatefulSet data/db exists already and belongs to ${OWNER}`);
+    expect(problem?.rule).toBe(`StatefulSet data/db already exists and belongs to ${OWNER}`);
   });
 
   test("is refused without an owner annotation", async () => {

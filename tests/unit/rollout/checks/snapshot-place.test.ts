@@ -65,8 +65,8 @@ test("a provider in the Secret, which rclone never sees, gets a warning", async 
 test.each([
   [{ s3: { bucket: "backups", provider: "minio" } }, /provider = "minio": .* Write Minio/],
   [{ s3: { bucket: "backups", ca: {} } }, /s3.ca = .*either `configMap` or `secret`/],
-  [{ remote: { ...remote, path: "backups/etcd" } }, /must be the name of a remote/],
-  [{ remote: { ...remote, path: "vault:$(reboot)" } }, /must be the name of a remote/],
+  [{ remote: { ...remote, path: "backups/etcd" } }, /must be a remote name/],
+  [{ remote: { ...remote, path: "vault:$(reboot)" } }, /must be a remote name/],
   [{ remote, s3: { bucket: "backups" } }, /cannot be combined with etcd:backup.s3/],
   [{ remote, volume: { size: "1Gi" } }, /cannot be combined with etcd:backup.remote/],
 ])("the config %j is refused", async (backup, problem) => {

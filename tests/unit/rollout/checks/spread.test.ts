@@ -101,7 +101,7 @@ describe("before members restart", () => {
     ["a1 a2 b1", spread(), /not yet spread .* Use ScheduleAnyway/],
     ["a1 a2 b1", spread({ whenUnsatisfiable: "ScheduleAnyway" }), /^$/],
     ["a1 b1 c1", spread({ topologyKey: `${ZONE}s` }), /no node has the label topology.kubernetes.io\/zones/],
-    ["a1 b1 c1", { nodeSelector: { disk: "sdd" } }, /no node takes members/],
+    ["a1 b1 c1", { nodeSelector: { disk: "sdd" } }, /no node can currently run a member/],
   ])("on %s with %j", async (places, pod, warning) => {
     expect(await warnings(places, pod)).toMatch(warning);
   });

@@ -48,7 +48,7 @@ describe("a workload that is being deleted", () => {
       update(without(ports), { spec: again, owner: OWNER }, spec),
     );
     await expect(refused).rejects.toThrow(
-      /StatefulSet data\/db was deleted by somebody and is not gone yet.*finalizers/s,
+      /StatefulSet data\/db is being deleted by somebody else.*finalizers/s,
     );
   });
 });

@@ -43,9 +43,9 @@ function clusterWith({
 }
 
 test.each([
-  ['etcd_network_snapshot_receive_inflights_total{From="8e9e05c52164694d"} 1', "receives the data of the leader"],
-  ["etcd_server_snapshot_apply_in_progress_total 1", "loads the data that it has received"],
-  ["etcd_disk_defrag_inflight 1", "defragments its database"],
+  ['etcd_network_snapshot_receive_inflights_total{From="8e9e05c52164694d"} 1', "is receiving the leader's data"],
+  ["etcd_server_snapshot_apply_in_progress_total 1", "is loading the data that it received"],
+  ["etcd_disk_defrag_inflight 1", "is defragmenting its database"],
 ])("a wait goes on as long as a member reports %s, and shows that", async (metric, doing) => {
   const publicStatus = (now: number) => publicStatusIn(now < 1000 ? metric : metric.replace(/1$/, "0"), "");
   const { waitFor, shown } = clusterWith({ publicStatus });

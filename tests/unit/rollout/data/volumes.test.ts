@@ -111,7 +111,7 @@ test("volumes of two clusters are refused", async () => {
   claims.objects.set("data-db-1", kept);
   const [problem] = await checkVolumes(new Cluster(claims.ports(), plainSpec(3)));
   expect(problem?.rule).toMatch(
-    /of different clusters: PersistentVolumeClaim data\/data-db-1 and data-db-0 do not belong together/,
+    /from different clusters: PersistentVolumeClaim data\/data-db-1 and data-db-0 do not belong together/,
   );
 });
 

@@ -37,7 +37,7 @@ const stranger = { id: "ff", name: "stranger", peerUrls: ["http://10.0.0.99:2380
 describe.each([
   ["versions", () => ({ server: "3.4.23" }), "db-0 runs etcd 3.4.23"],
   ["memberList", (members) => [...members, stranger], "the cluster also has the member stranger"],
-  ["identity", () => "ff", "its etcd belongs to another cluster"],
+  ["identity", () => "ff", "its etcd belongs to a different cluster"],
 ])("a takeover whose calls of %s get no answer", (method, change, refusal) => {
   test("asks again, and judges the answer", async () => {
     await expect(takeOver(method, 3, change)).rejects.toThrow(refusal);

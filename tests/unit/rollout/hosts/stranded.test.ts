@@ -14,5 +14,5 @@ test("members with expired certificates are restarted only if their logs prove o
   expect(rulesWith({})).toEqual([]);
   expect(rulesWith({ clusterId: "c2" })).toEqual([expect.stringContaining("db-1 has c1, db-2 has c2")]);
   expect(rulesWith({ memberId: "m0" })).toEqual([expect.stringContaining("the data of the same member")]);
-  expect(rulesWith({ clusterId: undefined })).toEqual([expect.stringContaining("db-2 has no readable log")]);
+  expect(rulesWith({ clusterId: undefined })).toEqual([expect.stringContaining("db-2 has no readable etcd log")]);
 });

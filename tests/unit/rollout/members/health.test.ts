@@ -151,7 +151,7 @@ test("the gate is open if a late voter has caught up at the second question", as
 });
 
 test.each([
-  ["NOSPACE", /^alarm NOSPACE is raised \(no write is accepted.*etcd:maintenance\.defragment frees space.*\)$/],
+  ["NOSPACE", /^alarm NOSPACE is raised \(writes are rejected.*etcd:maintenance\.defragment frees space.*\)$/],
   [
     "CORRUPT",
     /^alarm CORRUPT is raised \(the data of a member differs.*`etcdctl alarm disarm`, then replace that member\)$/,

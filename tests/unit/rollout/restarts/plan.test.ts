@@ -333,7 +333,7 @@ test("unknown hashes differ between the stages", () => {
 });
 
 test("the note about the leader is there if that restarts, and can be left out", () => {
-  expect(plan(three(PLAIN, BRIDGE, BRIDGE), BRIDGE).notes).toEqual([expect.stringMatching(/^db-0 leads now/)]);
+  expect(plan(three(PLAIN, BRIDGE, BRIDGE), BRIDGE).notes).toEqual([expect.stringMatching(/^db-0 is the leader and/)]);
   const registered = pod(0, TLS, { peerUrls: [url(0, "http"), url(0, "https")] });
   expect(plan([registered, pod(1, BRIDGE), pod(2, TLS)], TLS).notes).toEqual([]);
   expect(notesWithoutLeader(plan([pod(0, PLAIN), pod(1, PLAIN)], BRIDGE))).toEqual([

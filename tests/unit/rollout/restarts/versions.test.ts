@@ -166,7 +166,7 @@ describe("notes", () => {
     [
       "3.7.3",
       live(on("3.6.17", { storage: "3.6.0" })),
-      ["etcd 3.6.17 -> 3.7.3, storage version 3.6 -> 3.7; when every member runs 3.7, only a downgrade leads back"],
+      ["etcd 3.6.17 -> 3.7.3, storage version 3.6 -> 3.7; when every member runs 3.7, going back requires a downgrade"],
     ],
     [
       "3.6.17",
@@ -177,7 +177,7 @@ describe("notes", () => {
       "3.6.17",
       live(on("3.7.3"), on("3.7.0")),
       [
-        "etcd 3.7.0, 3.7.3 -> 3.6.17, storage version 3.7 -> 3.6; features of 3.7 are not available any more when the downgrade is enabled",
+        "etcd 3.7.0, 3.7.3 -> 3.6.17, storage version 3.7 -> 3.6; features of 3.7 become unavailable once the downgrade is enabled",
       ],
     ],
   ])("to %s", (version, members, wanted) => {

@@ -48,7 +48,7 @@ test.each([
   [answering("db-1", { term: 1n, appliedIndex: 1n }), "db-1 and db-0 disagree"],
   [answering("db-1", { errors: ["disk"] }), "db-1: reports disk"],
   [answering("db-0", { appliedIndex: 8n, raftIndex: 8n }), "db-0: has applied 8 of the leader's 9"],
-  [answering("db-1", alarmed("NOSPACE")), "alarm NOSPACE is raised .no write"],
+  [answering("db-1", alarmed("NOSPACE")), "alarm NOSPACE is raised .writes are rejected"],
   [(still) => still.alarms.push("CORRUPT"), "alarm CORRUPT is raised .the data"],
   [(still) => still.alarms.push("3"), /^alarm 3 is raised$/],
   [stranger(), "voter far: has no pod"],

@@ -82,14 +82,14 @@ describe("a member beside a failing sidecar", () => {
 
   test("hands the leadership over before it stops", async () => {
     const still = new Still().breakSidecar(0, 1);
-    expect(await stop(still, "rollback", 0, { journal })).toBe("db-0 has just led");
+    expect(await stop(still, "rollback", 0, { journal })).toBe("db-0 was the leader a moment ago");
     await stop(still, "rollback", 0, { journal });
     expect(still.deeds).toEqual([["moveLeader", "db-1"], evicted("db-0")]);
   });
 
   test("keeps running if it leads and does not answer", async () => {
     const still = new Still().breakSidecar(0).silence("db-0");
-    await keeps(still, stop(still, "rollback", 0, { journal }), "db-0 leads, and cannot hand over");
+    await keeps(still, stop(still, "rollback", 0, { journal }), "db-0 is the leader, and cannot transfer leadership");
   });
 });
 
@@ -104,7 +104,7 @@ describe("a member whose pod has no process", () => {
   test("stays if it has started since the caller looked", async () => {
     const still = new Still().crash(2);
     const pod = still.pods[2];
-    await keeps(still, stop(still.edit(2, { running: true }), "revival", 2, { pod }), "db-2 runs again");
+    await keeps(still, stop(still.edit(2, { running: true }), "revival", 2, { pod }), "db-2 is running again");
   });
 });
 
@@ -117,7 +117,7 @@ describe("a member that runs without a leader", () => {
     return { watch };
   }
   const leaderless = (replicas = 3, more = {}) => Object.assign(new Still(replicas, more), { leader: undefined });
-  const UNPROVEN = "db-2 has not shown that it stays without a leader";
+  const UNPROVEN = "db-2 has not been without a leader for long enough";
 
   test.each([
     ["no member has one", () => {}],
@@ -203,7 +203,7 @@ describe("a member that has a leader again, but may be unable to dial it", () =>
 
   test("hands the leadership only to a member on the new template", async () => {
     const still = new Still();
-    await keeps(still, stop(still, "rejoined", 0, { journal }), "db-0 leads, and cannot hand over");
+    await keeps(still, stop(still, "rejoined", 0, { journal }), "db-0 is the leader, and cannot transfer leadership");
     await stop(still.edit(2, { revision: "new" }), "rejoined", 0, { journal });
     await stop(still, "rejoined", 0, { journal });
     expect(still.deeds).toEqual([["moveLeader", "db-2"], evicted("db-0")]);

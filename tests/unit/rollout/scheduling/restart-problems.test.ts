@@ -83,7 +83,7 @@ describe("nodes", () => {
     [
       "a request that no node has room for",
       { next: needing("5Gi") },
-      /node a has room for 4.0 GiB of memory, and the pod requests 5.0 GiB/,
+      /node a has 4.0 GiB of memory available, and the pod requests 5.0 GiB/,
     ],
     [
       "a pod of another namespace in the way",

@@ -51,7 +51,7 @@ test.each<[string, string, () => (scenario: Scenario) => void, RegExp]>([
     "has the key of another certificate",
     "peer",
     () => holds(peer, { ...leaf(), key: leaf().key }),
-    /holds a key that does not belong to its certificate\. Write the certificate together with its own key/,
+    /holds a key that does not belong to its certificate\. Supply the certificate with its matching key/,
   ],
   [
     "has an expired certificate",

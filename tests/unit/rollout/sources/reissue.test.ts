@@ -41,7 +41,7 @@ describe("a leaf that cert-manager keeps", () => {
     [
       "was not renewed in time",
       () => stale(withoutDuration, hours(-2000, 160)),
-      "it ends on Jan  7 16:00:00 2030 GMT and was not renewed in time",
+      "it expires on Jan  7 16:00:00 2030 GMT and was not renewed in time",
     ],
   ])("%s", (_, found, expected) => {
     expect(found()).toBe(expected);

@@ -67,7 +67,7 @@ describe.each([1, 2, 3])("cost and notes agree on whether writes pause with %i m
     const { cost, notes } = await shown(await Scenario.settled(plainSpec(replicas)), plainSpec(replicas, change));
     expect(cost?.pausesWrites).toBe(replicas < 3);
     expect(/writes pause/.test(notes.join())).toBe(replicas < 3);
-    expect(/go on|answer meanwhile/.test(notes.join())).toBe(replicas === 3);
+    expect(/writes continue|keep serving/.test(notes.join())).toBe(replicas === 3);
   });
 });
 
@@ -80,7 +80,7 @@ describe.each([
     expect(preview.cost).toEqual(RESTORE);
     expect(preview.notes.slice(0, 2)).toEqual(LOSS);
     expect(preview.notes).toContain(
-      "  costs: 3 restarts of members; 3 volumes are deleted; reads and writes pause until a member serves again",
+      "  costs: 3 member restarts; 3 volumes are deleted; reads and writes pause until a member serves again",
     );
     for (const each of [preview.warnings, warnings])
       expect(each.filter((line) => line.startsWith("this update"))).toEqual(LOSS);

@@ -113,7 +113,7 @@ describe("members without room to defragment at their start", () => {
     const scenario = await fragmented(tlsSpec(3, config));
     const grown = { ...AT_START, storage: { size: "5Gi" } };
     const next = { ...grown, tls: { issuerRef: { name: "ca-b", kind: "Issuer" } } };
-    expect(await refusalOf(scenario.once(tlsSpec(3, next)))).toContain("in an earlier update");
+    expect(await refusalOf(scenario.once(tlsSpec(3, next)))).toContain("in a separate update first");
     await scenario.once(tlsSpec(3, grown));
     expect((await scenario.once(tlsSpec(3, next))).outcome.restarts).not.toEqual([]);
     scenario.verify();
@@ -210,7 +210,7 @@ describe("on hosts, where the free space is measured", () => {
   test("a scheduled update defragments the others", async () => {
     const { plan, warnings } = await (await short(ABOVE)).preview({ more: ABOVE });
     expect(defragmented(plan)).toEqual(["db-0", "db-2"]);
-    expect(warnings).toEqual([expect.stringContaining("leaves out db-1")]);
+    expect(warnings).toEqual([expect.stringContaining("skips db-1")]);
   });
 });
 
@@ -218,7 +218,7 @@ test.each([
   ["no space left on device", plainSpec(3, AT_START), /defragmentAtStart needs .*raise etcd:storage.size, or remove/],
   ["no space left on device", { ...AT_START, hosts: { dataDir: "/d" } }, /space for \/d, or remove the key/],
   ["no space left on device", plainSpec(), /; raise etcd:storage.size$/],
-  ["8e9e05c52164694d found data inconsistency with peers", plainSpec(), /replace no member before you know/],
+  ["8e9e05c52164694d found data inconsistency with peers", plainSpec(), /do not replace a member until you know/],
 ])("a member that has exited with %j gets advice", (error, spec, advice) => {
   const exit = exitCause(JSON.stringify({ level: "fatal", msg: "discovery failed", error }));
   expect(withAdvice({ spec }, { exit, trouble: error })).toMatch(advice);

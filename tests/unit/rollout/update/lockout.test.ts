@@ -55,7 +55,7 @@ test.each<[string, EtcdSpec, EtcdSpec, string, string]>([
   expect(notes[0]).toBe(warnings[0]);
   expect(warnings[0]).toMatch(new RegExp(`^${workloads.join(", ")} (will|may) lose access`));
   expect(warnings[0]).toContain(fix);
-  expect(notes.join()).not.toMatch(/writes go on(?! for clients)/);
+  expect(notes.join()).not.toMatch(/writes continue(?! for clients)/);
 });
 
 test.each<[string, EtcdSpec | undefined, EtcdSpec]>([

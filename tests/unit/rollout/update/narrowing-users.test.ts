@@ -20,8 +20,8 @@ function found(from: EtcdSpec, to: EtcdSpec, keepsUp = false): Promise<[string, 
 }
 
 test.each<[string, EtcdSpec, EtcdSpec, boolean]>([
-  ["begins to demand a user", spec([], { enabled: false }), spec([]), true],
-  ["begins to demand a user", spec([], { enabled: false }), spec([orders()]), false],
+  ["starts requiring a user", spec([], { enabled: false }), spec([]), true],
+  ["starts requiring a user", spec([], { enabled: false }), spec([orders()]), false],
   ["the user orders is deleted", spec([orders()]), spec([]), true],
   ['loses readwrite on "/orders/"', spec([orders()]), spec([orders("read")]), true],
   ['loses readwrite on "/orders/"', spec([orders()]), spec([orders("readwrite", "/orders/new/")]), true],

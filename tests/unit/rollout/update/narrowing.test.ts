@@ -59,13 +59,13 @@ test.each<[string, EtcdSpec, EtcdSpec, string[]]>([
   ["from ECDSA P-256 to ECDSA P-521", key("ECDSA"), key("ECDSA", 521), []],
   ["stop accepting TLS 1.2", tls(), tls({ minVersion: "TLS1.3" }), []],
   ["stop offering TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384,", tls(), suites("RSA"), []],
-  ["clients that demand TLS 1.3", tls(), tls({}, { extraArgs: { "tls-max-version": "TLS1.2" } }), []],
+  ["clients that require TLS 1.3", tls(), tls({}, { extraArgs: { "tls-max-version": "TLS1.2" } }), []],
   ["HTTP gateway", plainSpec(), plainSpec(3, { extraArgs: { "enable-grpc-gateway": false } }), []],
   ["loses db-1, db-2", plainSpec(), plainSpec(1), ["last"]],
   ["stops being a LoadBalancer", service({ type: "LoadBalancer" }), service({ type: "NodePort" }), []],
   ["admits only 192.0.2.0/25", ranges("192.0.2.0/24"), ranges("192.0.2.0/25"), []],
   ["Services of the members are deleted", service({ perMember: true }), plainSpec(), ["own-service"]],
-  ["NetworkPolicy begins", plainSpec(), policy(only("last")), ["own-service"]],
+  ["NetworkPolicy starts", plainSpec(), policy(only("last")), ["own-service"]],
   ["NetworkPolicy admits fewer", policy(only("last"), only("b")), policy(only("b")), ["last"]],
 ])("what narrows is printed, and sets cutsOff: %s", async (text, from, to, pods) => {
   expectCut(await shown(await Scenario.settled(from), to), text, pods);

@@ -66,7 +66,7 @@ test.each([
 ])("a cluster with %s has no difference", async (_, spec) => {
   const { changed, text, warnings } = await readerPreview(await Scenario.settled(spec), spec);
   expect({ changed, warnings }).toEqual({ changed: [], warnings: [] });
-  expect(text).toMatch(/^not checked, because this account may only read: [^\n]*$/);
+  expect(text).toMatch(/^not checked, because this account is read-only: [^\n]*$/);
 });
 
 test("a paused change of the CA has no difference", async () => {
@@ -109,7 +109,7 @@ test.each([
   expect(cost).toMatchObject({ restarts: full.cost.restarts, mayBeMore: true, cutsOff: { unseenClients: true } });
   expect(text).toContain(line);
   expect(text).toContain("not checked");
-  expect(text).not.toMatch(/no client|no member restarts|leads now|the leader;/);
+  expect(text).not.toMatch(/no client|no member restarts|is the leader and|the leader;/);
 });
 
 test("with users and applications, only a change of the config is a difference", async () => {
@@ -118,7 +118,7 @@ test("with users and applications, only a change of the config is a difference",
   expect((await readerPreview(story, story.spec())).changed).toEqual([]);
   const fewer = await readerPreview(story, story.spec({ auth: { users: [APP, JOB] } }));
   expect(fewer.changed).toContain("authentication");
-  expect(fewer.warnings).toContain("this update deletes users of etcd: web");
+  expect(fewer.warnings).toContain("this update deletes etcd users: web");
   const { text } = await readerPreview(story, story.spec({ tls: CA_B }));
   expect(text).toContain("the CA changes");
   expect(text).toContain("the update restarts deployment/app, deployment/web");

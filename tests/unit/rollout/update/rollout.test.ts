@@ -322,7 +322,7 @@ describe("a walk that is stopped", () => {
     for (const member of raft.members) member.isLearner = member !== raft.leader;
     raft.changed();
     const message = await fails(scenario, (ports) => runRollout(ports, request(other), plain));
-    expect(message).toMatch(/db-\d leads, and no other ready voter can take over/);
+    expect(message).toMatch(/db-\d is the leader, and no other ready voter can take over/);
   });
 });
 

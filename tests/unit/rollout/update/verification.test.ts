@@ -26,7 +26,7 @@ test("a member that is registered under other URLs is a difference", async () =>
     member!.peerUrls = [...member!.peerUrls, "http://db-0:2380"];
   });
   expect(reasons).toEqual([
-    "db-0: is registered under https://db-0.db-pods.data.svc.cluster.local:2380 and http://db-0:2380 instead of https://db-0.db-pods.data.svc.cluster.local:2380",
+    "db-0: is registered as https://db-0.db-pods.data.svc.cluster.local:2380 and http://db-0:2380 instead of https://db-0.db-pods.data.svc.cluster.local:2380",
   ]);
 });
 
@@ -43,7 +43,7 @@ test("a workload that another update has changed is a difference", async () => {
   }));
   expect(reasons).toEqual(
     ["db-0", "db-1", "db-2"].map(
-      (name) => `${name}: was created from another template than the workload has now; run the update again`,
+      (name) => `${name}: was created from a template other than the workload's current one; run the update again`,
     ),
   );
 });

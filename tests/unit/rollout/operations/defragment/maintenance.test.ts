@@ -26,7 +26,7 @@ test("the preview shows every step, and the update does them in this order", asy
   ]);
   expect(recorded).toEqual(planned);
   expect(shown.notes.join("\n")).toContain(
-    "a member holds the requests of its clients while it is defragmented (measured: 5.9 s for 1.2 GB); the other members answer meanwhile",
+    "a member blocks client requests during defragmentation (measured: 5.9 s for 1.2 GB); the other members keep serving",
   );
   expect(scenario.world.databases.revision - scenario.world.databases.compacted).toBe(1000n);
   const { timeline, operation } = scenario.state.dynamic.outputs("rollout")!;

@@ -38,6 +38,6 @@ test("the database with the most free space is named, with its figures", () => {
 test("a database near its quota comes first", () => {
   const notes = storageNotes([member("db-0", 1.7 * GIB, 0.3 * GIB, 2 * GIB), member("db-1", 1.9 * GIB, GIB, 2 * GIB)]);
   expect(notes).toEqual([
-    expect.stringMatching(/^db-1: the database has 1\.9 GiB of its quota of 2\.0 GiB, and needs 1\.0 GiB of that\./),
+    expect.stringMatching(/^db-1: the database uses 1\.9 GiB of its quota of 2\.0 GiB, and needs 1\.0 GiB of that\./),
   ]);
 });

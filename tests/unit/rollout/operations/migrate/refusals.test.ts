@@ -30,7 +30,7 @@ const member = (id, name, more) => ({ id, name, peerUrls: [`http://${id}:2380`],
 test.each([
   ["one stranger", { others: [member("e1", "edge")] }, /must be its pods, but edge is not/],
   ["two, one never started", { others: [member("e1", "edge"), member("e2", "")] }, /but edge, e2 are not/],
-  ["a learner", { others: [member("e2", "", { isLearner: true })] }, /e2 is a learner already.*member promote e2/],
+  ["a learner", { others: [member("e2", "", { isLearner: true })] }, /e2 is already a learner.*member promote e2/],
   ["etcd 3.4", { status: { version: "3.4.15" } }, /run etcd 3.4.15.*Upgrade them to 3.5 first/],
 ])("old members are refused: %s", async (_, seen, text) => {
   expect(await joining(PLAIN, seen)).toMatch(text);

@@ -9,8 +9,8 @@ const members = [
 ];
 
 test.each([
-  [{ leader: "0" }, "no member leads"],
-  [statusErrors(["memberID:1 alarm:CORRUPT "]), "old-0 reports the alarm CORRUPT"],
+  [{ leader: "0" }, "there is no leader"],
+  [statusErrors(["memberID:1 alarm:CORRUPT "]), "old-0 reports the CORRUPT alarm"],
   [{ appliedIndex: 8n }, "old-0 is behind the leader"],
 ])("no new member leaves while an old one has the status %#", async (fields, danger) => {
   const status = async ({ name }) => {

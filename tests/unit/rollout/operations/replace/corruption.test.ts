@@ -70,7 +70,7 @@ test.each([
 ])("the blame of %s is not believed", async (_, config, id) => {
   const scenario = await Scenario.settled(plainSpec(3, config));
   const update = upWith(scenario, replacing(plainSpec(3, config), "db-1"), alarm(id ?? memberIds(scenario)[1]!));
-  await expect(update).rejects.toThrow(/is not carried out.*hashkv.*alarm disarm`, then replace/s);
+  await expect(update).rejects.toThrow(/is skipped.*hashkv.*alarm disarm`, then replace/s);
 });
 
 test.each([1, 2])("db-%i is replaced after somebody has removed it, as the advice says", async (ordinal) => {
@@ -110,8 +110,8 @@ test.each([
 ])("the plan of %s says that clients are refused", async (_, from, to) => {
   const scenario = await Scenario.settled(from);
   const { notes } = await upWith(scenario, to, alarm(memberIds(scenario)[1]!), preview);
-  expect(notes).toContain("  all clients are refused while the alarm CORRUPT is raised");
-  expect(notes.join()).not.toMatch(/no client|writes go on/);
+  expect(notes).toContain("  all clients are refused while the CORRUPT alarm is raised");
+  expect(notes.join()).not.toMatch(/no client|writes continue/);
 });
 
 test("a request for the wrong member is told once to name the damaged one", async () => {

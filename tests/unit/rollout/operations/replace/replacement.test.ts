@@ -67,7 +67,7 @@ test("a healthy member is replaced if its name is new in the config, and the pre
   expect(await preview(scenario, asking("db-1"), running())).toEqual([
     "replace: check that db-1 can get a new volume",
     ...STEPS,
-    expect.stringMatching(/^db-1 is healthy, and is replaced because .*survives one failure less$/),
+    expect.stringMatching(/^db-1 is healthy, and is replaced because .*tolerates one failure fewer$/),
     CLAIM,
   ]);
   // The value may be an old one.
@@ -135,6 +135,6 @@ describe("declined", () => {
     const scenario = new Scenario(running(), { learner: 2 });
     await scenario.until(running());
     const [refusal] = await preview(scenario, asking("db-1"), running());
-    expect(refusal).toMatch(/etcd allows only 1 .*db-2 is a learner already/);
+    expect(refusal).toMatch(/etcd allows only 1 .*db-2 is already a learner/);
   });
 });

@@ -53,7 +53,7 @@ test("volumes of members that have left are refused, and new members start once 
 test("a learner of somebody else is refused, because etcd would not accept another one", async () => {
   const scenario = new Scenario(spec(3), { learner: 1 });
   await scenario.until(spec(3));
-  expect(await preview(scenario, 3, 5)).toMatch(/etcd allows only 1 .*: db-1 is a learner already.*member promote a1/);
+  expect(await preview(scenario, 3, 5)).toMatch(/etcd allows only 1 .*: db-1 is already a learner.*member promote a1/);
 });
 
 test("members are not added or removed while nobody answers", async () => {
@@ -104,6 +104,6 @@ test("a cluster that the stack does not know is taken over with the members that
   const scenario = await Scenario.settled(spec(3));
   const request = { spec: spec(5), owner: OWNER };
   await expect(scenario.faults.run((ports) => previewRollout(ports, request))).rejects.toThrow(
-    /the running cluster has 3 members. Set it to 3 to take the cluster over/,
+    /the running cluster has 3 members. Set it to 3 to adopt the cluster/,
   );
 });

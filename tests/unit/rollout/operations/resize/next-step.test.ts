@@ -50,6 +50,6 @@ describe("an interrupted change", () => {
 test("a preview says if the cluster has two members for some seconds, and that volumes are kept", () => {
   const notes = (from: number, to: number) => planSize({ size: { members: from, pods: from } }, plainSpec(to)).notes;
   expect(notes(3, 5)).toEqual([]);
-  expect(notes(1, 3)).toEqual([expect.stringContaining("for some seconds the cluster has two members")]);
+  expect(notes(1, 3)).toEqual([expect.stringContaining("for a few seconds the cluster has two members")]);
   expect(notes(5, 3)).toEqual(["the PersistentVolumeClaims of members that leave are kept"]);
 });

@@ -24,6 +24,6 @@ test("a recovery stops if its member gets writes while its copy is tried", async
   const { data } = stack.world;
   const write = () => Object.assign(data.base, { revision: data.base.revision + 1 });
   const { error } = await during(stack, { recover: "db-0" }, "tried", write);
-  expect(error).toMatch(/db-0 has got writes since its data was copied.*No member was touched/);
+  expect(error).toMatch(/db-0 has received writes since its data was copied.*No member was touched/);
   expect(data.era).toBe(0);
 });

@@ -22,7 +22,7 @@ test.each<[string, Partial<Content>, Partial<Config>, RegExp]>([
   const pods = stack.world.pods.map(({ uid }) => uid);
   expect((await stack.up({ restore: GIVEN })).error).toMatch(message);
   stack.world.snapshots.files.set(GIVEN, foreignContent());
-  expect((await stack.succeed()).warnings.join()).toMatch(/has declined this value.*write given.db\/2/);
+  expect((await stack.succeed()).warnings.join()).toMatch(/update declined this value.*write given.db\/2/);
   expect(stack.world.pods.map(({ uid }) => uid)).toEqual(pods);
   await stack.verifyHealthy();
 });

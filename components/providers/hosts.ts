@@ -13,7 +13,6 @@ import {
   type HostsPorts,
   type HostsRequest,
   previewHosts,
-  printWarnings,
   Refusal,
   readBundle,
   summarizePlan,
@@ -26,6 +25,7 @@ import {
 import { Memory, openHosts } from "../../rollout/adapters";
 import type { LastOperation } from "../state/outputs";
 import { holder } from "./access";
+import { announce } from "./announce";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites, provider, UNKNOWN } from "./base";
 import { endWithEngine } from "./engine-connection";
 import { keepVersion, type VersionInputs } from "./hosts-version";
@@ -90,11 +90,10 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
     );
     const page = summarizePlan(found, olds.spec, news.spec);
     if (unknown && !discards) page.cost.mayBeMore = mayRun(olds, news);
-    printWarnings(ports.report, page, news.dryRun);
+    announce(ports, session, news, page);
     const isCopied = news.access.upload !== undefined;
     await warnOfKnownBugs(new Cluster(ports, news.spec), { previous: olds.spec, steps: page.steps, isCopied });
     if (news.dryRun) ports.report.plan(summaryLines(page, olds.spec, news.spec), page.steps);
-    else session.command.logOf(news.resourceUrn)?.predict(page.steps, page.lockouts);
     return {
       ...version,
       operation,

@@ -9,7 +9,6 @@ import {
   type KubeCluster,
   previewReadOnly,
   previewRollout,
-  printWarnings,
   type RolloutRequest,
   readPodDefaults,
   recordedText,
@@ -25,6 +24,7 @@ import {
 import type { LastOperation, WorkloadChange } from "../state/outputs";
 import { declaredSpec, type RolloutSpec } from "../state/rollout-spec";
 import { holder } from "./access";
+import { announce } from "./announce";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites, UNKNOWN } from "./base";
 import { isReconnected } from "./connection";
 import { type LastRun, lastRun } from "./last-run";
@@ -166,11 +166,10 @@ async function checkPlan(
   session.whole = { ...summary, tokens, startsOver: startsOver !== undefined };
   // In an update, TrustBundle has already warned about its own steps.
   const own = { steps: found.steps, lockouts: summary.lockouts?.slice(firstHalf?.lockouts?.length) };
-  printWarnings(ports.report, news.dryRun ? summary : { ...summary, ...own }, news.dryRun);
+  announce(ports, session, news, news.dryRun ? summary : { ...summary, ...own }, summary.lockouts);
   await warnOfKnownBugs(cluster, { previous: last, steps: summary.steps });
   // An update reports its steps one by one, so only a preview prints the plan.
   if (news.dryRun) ports.report.plan(summaryLines(summary, last, news.spec, news.sketch), summary.steps);
-  else session.command.logOf(news.resourceUrn)?.predict(found.steps, summary.lockouts);
   session.previewsRestarts = news.dryRun && summary.cost.restarts > 0;
   const getsNewTemplate = summary.steps.some(({ kind }) => kind === "template" || kind === "start-over");
   // `holdsServer`: a CA rotation is paused, so the members keep serving their old server certificate.

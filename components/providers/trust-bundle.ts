@@ -9,13 +9,13 @@ import {
   isTrustDue,
   markInstance,
   previewTrust,
-  printWarnings,
   readBundle,
   releaseTrustBundle,
   type TrustRequest,
   withLiveBackupClaim,
 } from "../../rollout";
 import { holder } from "./access";
+import { announce } from "./announce";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites } from "./base";
 import type { ProviderPorts } from "./ports";
 import type { KubeMethods } from "./read-only";
@@ -66,8 +66,7 @@ export const trustBundle: KubeMethods<TrustInputs> = {
     const { lockouts } = isDue ? part : idle;
     session.firstHalf = isDue ? { ...part, previous: olds.spec } : idle;
     // An update runs these steps before it checks Rollout, whose warning would come too late.
-    if (!news.dryRun) printWarnings(ports.report, { steps: isDue ? part.steps : [], lockouts }, false);
-    session.command.logOf(news.resourceUrn)?.predict(part.steps);
+    if (!news.dryRun) announce(ports, session, news, { steps: isDue ? part.steps : [], lockouts }, []);
     return {
       plan: isDue ? plan : [],
       ...found,

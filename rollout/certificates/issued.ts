@@ -1,4 +1,11 @@
-import { certificateName, type EtcdSpec, type IssuerRef, type LeafSpec, ownCertificates } from "../../config";
+import {
+  canonicalIp,
+  certificateName,
+  type EtcdSpec,
+  type IssuerRef,
+  type LeafSpec,
+  ownCertificates,
+} from "../../config";
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import { FatalError, type KubeCluster, readBundle } from "../cluster";
 import type { SecretMaterial } from "../ports";
@@ -165,9 +172,4 @@ function missingNames(names: Set<string>, asked: LeafSpec): string[] {
     ...asked.uris.filter((uri) => !has("URI", uri)),
     ...asked.emailAddresses.filter((email) => !has("email", email)),
   ];
-}
-
-/** Converts an IP address to a unique spelling: `::1` and `0:0:0:0:0:0:0:1` are the same address. */
-function canonicalIp(ip: string): string {
-  return ip.includes(":") ? new URL(`http://[${ip}]/`).hostname : ip;
 }

@@ -109,9 +109,9 @@ export interface EtcdPort {
   storage(member: MemberAddress, deadlineMs: number): Promise<MemberStorage>;
   /**
    * Deletes the history before a revision on all members, and waits until this member has freed the space in its
-   * database. Does nothing if that history is already compacted.
+   * database. Returns false if that history is already compacted.
    */
-  compact(member: MemberAddress, revision: bigint, deadlineMs: number): Promise<void>;
+  compact(member: MemberAddress, revision: bigint, deadlineMs: number): Promise<boolean>;
   /**
    * Returns free space in the database to the file system. The member answers no requests in the meantime, and keeps
    * defragmenting even if the call fails.

@@ -6,5 +6,6 @@ import { imageOf } from "./running-release";
 export function mayGoBack({ workload, pods }: Observation, { version }: EtcdSpec): boolean {
   const tagged = versionInTag(imageOf(workload));
   if (tagged === undefined || minorsBetween(minorOf(version), minorOf(tagged)) !== 1) return false;
-  return pods.length === workload?.replicas && pods.every(({ exit }) => exit === "log-of-3.5" || exit === "v2-data");
+  if (pods.length === 0 || pods.length !== workload?.replicas) return false;
+  return pods.every(({ exit }) => exit === "log-of-3.5" || exit === "v2-data");
 }

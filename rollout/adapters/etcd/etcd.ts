@@ -169,7 +169,7 @@ export class EtcdAdapter implements EtcdPort {
     return { ...status, ...metrics };
   }
 
-  compact(member: MemberAddress, revision: bigint, deadlineMs: number): Promise<void> {
+  compact(member: MemberAddress, revision: bigint, deadlineMs: number): Promise<boolean> {
     return this.#call(member, "compact", deadlineMs, (client, options) => compact(client, revision, options));
   }
 

@@ -17,11 +17,13 @@ export async function statusStorage(
   return { revision: BigInt(header.revision), size: Number(dbSize), sizeInUse: Number(dbSizeInUse) };
 }
 
-export async function compact(client: Etcd3, revision: bigint, options: CallOptions): Promise<void> {
+export async function compact(client: Etcd3, revision: bigint, options: CallOptions): Promise<boolean> {
   try {
     await client.kv.compact({ revision: String(revision), physical: true }, options);
+    return true;
   } catch (error) {
     if (!(error as Error).message.includes(COMPACTED)) throw error;
+    return false;
   }
 }
 

@@ -147,9 +147,10 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
 
   async previousCertificates(): Promise<PreviousCertificate[]> {
     const found = await this.#each(async (host) => {
-      const { formerFiles } = await host.state();
+      const { formerFiles, installed, overwritten } = await host.state();
+      const foreign = installed && !overwritten ? undefined : await host.foreignMember();
       const recorded = formerFiles.length > 0 && `printf '%s\\n' ${formerFiles.map(quote).join(" ")}`;
-      const listing = (await host.foreignMember())?.certificateListing() ?? recorded;
+      const listing = foreign?.certificateListing() ?? recorded;
       return listing
         ? readPreviousCertificates(host.name, await host.ssh.run(previousCertificatesScript(listing)))
         : [];

@@ -86,9 +86,11 @@ export class Defragmentation {
   /** Returns what to wait for, or undefined if the step is done. */
   private async perform(step: MaintenanceStep, look: Observed): Promise<string | undefined> {
     switch (step.kind) {
-      case "compact":
-        await this.compact(step.keep, look);
-        break;
+      case "compact": {
+        const detail = (await this.compact(step.keep, look)) ? undefined : "no history was left to remove";
+        this.journal.note({ during: "maintenance", ...step }, "UpdateDatabase", detail);
+        return undefined;
+      }
       case "move-leader": {
         const problem = await moveLeader(look.health, step, this.journal);
         if (problem) return problem;
@@ -111,17 +113,20 @@ export class Defragmentation {
     return undefined;
   }
 
-  private async compact(keep: number, { pods }: Observed): Promise<void> {
+  /** Returns whether there was any history to remove. */
+  private async compact(keep: number, { pods }: Observed): Promise<boolean> {
     const { etcd } = this.cluster.ports;
     const { revision, size } = await this.cluster.askAny(pods, (address) => etcd.storage(address, CALL_DEADLINE_MS));
     const oldest = revision - BigInt(keep);
+    let hasRemoved = false;
     if (oldest > 0n) {
       const deadlineMs = Math.max(this.deadlineMs, timeFor(size));
       const call = this.cluster.askAny(pods, (address) => etcd.compact(address, oldest, deadlineMs));
-      await untilAnswered(this.cluster, call);
+      hasRemoved = await untilAnswered(this.cluster, call);
       await this.awaitCompaction(pods, deadlineMs);
     }
     await this.keep([]);
+    return hasRemoved;
   }
 
   /**

@@ -46,10 +46,12 @@ export class Databases {
     for (const alarm of alarms) this.alarms.add(alarm);
   }
 
-  compact(revision: bigint): void {
+  compact(revision: bigint): boolean {
     if (revision > this.revision)
       throw new Failure("no-answer", "etcdserver: mvcc: required revision is a future revision");
-    if (revision > this.compacted) this.compacted = revision;
+    if (revision <= this.compacted) return false;
+    this.compacted = revision;
+    return true;
   }
 
   /**

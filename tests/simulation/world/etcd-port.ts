@@ -165,7 +165,7 @@ export class SimulatedEtcd implements EtcdPort {
 
   async compact(address: MemberAddress, revision: bigint) {
     this.reachQuorum(address);
-    this.world.databases.compact(revision);
+    return this.world.databases.compact(revision);
   }
 
   async defragment(address: MemberAddress) {

@@ -28,8 +28,9 @@ export class TrialEtcd implements Partial<EtcdPort> {
     return { revision: BigInt(revision), size: size + waste, sizeInUse: size + waste, defragmentations: 0 };
   }
 
-  async compact(): Promise<void> {
+  async compact(): Promise<boolean> {
     this.isCompacted = true;
+    return true;
   }
 
   async defragment(): Promise<void> {

@@ -67,9 +67,9 @@ describe.each<EtcdBinary>(["etcd", "etcd-3.6", "etcd-3.5"])("%s", (binary) => {
           expect(sizeInUse).toBeLessThanOrEqual(size);
         }
         const { revision } = before[0]!;
-        await etcd.compact(addresses[0]!, revision, DEADLINE_MS);
+        expect(await etcd.compact(addresses[0]!, revision, DEADLINE_MS)).toBe(true);
         // That history is deleted already.
-        await etcd.compact(addresses[1]!, revision - 1n, DEADLINE_MS);
+        expect(await etcd.compact(addresses[1]!, revision - 1n, DEADLINE_MS)).toBe(false);
         // The call has waited for one member. The others may need a moment longer.
         await eventually(async () => {
           for (const address of addresses) await etcd.defragment(address, DEADLINE_MS);

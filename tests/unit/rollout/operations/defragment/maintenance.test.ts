@@ -1,3 +1,4 @@
+import { Journal } from "../../../../../rollout/cluster";
 import { plainSpec, Scenario } from "../../../../simulation/world";
 import { preview } from "../../../../simulation/world/program";
 
@@ -34,6 +35,20 @@ test("the preview shows every step, and the update does them in this order", asy
   const results = timeline.steps.flatMap(({ result }: { result?: string }) => result ?? []);
   expect(results).toEqual(Array(3).fill("database 1.5 GiB -> 1000 MiB"));
   scenario.verify();
+});
+
+test.each([
+  ["is shorter than what is kept", 10, 0n, "no history was left to remove"],
+  ["is already compacted", 1500, 1200n, "no history was left to remove"],
+  ["is long", 1500, 0n, undefined],
+])("the update says whether it removed nothing, if the history %s", async (_, revisions, compacted, expected) => {
+  const scenario = await filled(revisions);
+  scenario.world.databases.compact(compacted);
+  const note = jest.spyOn(Journal.prototype, "note");
+  await scenario.once(asked({ defragment: "1" }));
+  const details = note.mock.calls.flatMap(([{ kind }, , detail]) => (kind === "compact" ? [detail] : []));
+  note.mockRestore();
+  expect(details).toEqual([expected]);
 });
 
 test("one token works once", async () => {

@@ -57,7 +57,7 @@ writeFileSync(
 
 \`make test-release\` runs [every suite](../reference/support.md#test-coverage), with its
 [stand-ins](../reference/support.md#stand-ins), and \`make release-report\` writes this page. A result is outdated once the product, the test
-or a test harness has changed. The minutes are the sum over the last run of each file, although several files run at once. For the simulation,
+or a part of the harness that it uses has changed. The minutes are the sum over the last run of each file, although several files run at once. For the simulation,
 they include waiting for the CPU. [The data](release.jsonl) has a line for each run.
 
 | suite | result | passed tests | minutes | commit | date |

@@ -3,6 +3,7 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { cacheRoot } from "../cache.ts";
+import { scriptsOf } from "./imports.ts";
 
 /** One run of a file, or of a whole suite if its files do not run one by one. */
 export interface Result {
@@ -29,10 +30,10 @@ const excluding = (...paths: string[]): string[] => [".", ...paths.map((path) =>
 
 const PRODUCT = excluding("docs", "tests", "tools/testing", "*.md");
 
-/** Also the harnesses, which have most of the assertions. */
-const PRODUCT_AND_HARNESS = excluding(
-  ...["docs", "*.md", "*.test.ts"],
-  ...["tests/bench", "tests/mutation", "tools/testing/release-report.ts"],
+/** The fixtures of the unit tests are left out, because a release runs those tests every time. */
+const ALL_BUT_TYPESCRIPT_OF_TESTS = excluding(
+  ...["docs", "*.md", "tests/*.ts"],
+  ...["tests/unit", "tests/bench", "tests/mutation", "tools/testing/release-report.ts"],
 );
 
 /** The test files of the suites that do not run file by file. */
@@ -95,13 +96,14 @@ export function hasPassed({ passed, failed }: Result): boolean {
   return passed > 0 && failed === 0;
 }
 
-/** Whether only docs and other test files have changed since. */
+/** Whether the product, the tests of this result and the parts of the harness that they use are unchanged since. */
 export function isCurrent(
   repository: string,
   { suite, commit, file }: Pick<Result, "suite" | "commit" | "file">,
 ): boolean {
   const own = file ? [file] : (TESTS_OF[suite] ?? ["tests"]);
-  return isSame(repository, [commit], PRODUCT_AND_HARNESS) && isSame(repository, [commit], [...own, ":(exclude)*.md"]);
+  const used = [...own, ...scriptsOf(repository, own), ":(exclude)*.md"];
+  return isSame(repository, [commit], ALL_BUT_TYPESCRIPT_OF_TESTS) && isSame(repository, [commit], used);
 }
 
 /** Compares two commits, or one with the working tree. */

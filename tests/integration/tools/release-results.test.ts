@@ -20,8 +20,12 @@ function commit(...changed: string[]): string {
 }
 
 beforeAll(() => {
-  execSync("git init -q; mkdir -p docs tests/simulation tools/testing", { cwd });
-  commit(...FILES, A, B, SIMULATED);
+  execSync("git init -q; mkdir -p docs tests/simulation tools/testing tests/unit", { cwd });
+  appendFileSync(join(cwd, A), 'import "./direct";\n');
+  appendFileSync(join(cwd, "tests/direct.ts"), 'import "./indirect";\n');
+  appendFileSync(join(cwd, SIMULATED), 'import "../world";\n');
+  const others = ["direct.ts", "indirect.ts", "world.ts", "fixture.yaml", "unit/state.json"];
+  commit(...FILES, A, B, SIMULATED, ...others.map((file) => `tests/${file}`));
 });
 
 test.each([
@@ -30,7 +34,13 @@ test.each([
   [B, true, true],
   [A, false, true],
   [SIMULATED, true, false],
+  ["tests/direct.ts", false, true],
+  ["tests/indirect.ts", false, true],
+  ["tests/world.ts", true, false],
+  // Nothing imports it, so any test may start it.
   ["tests/harness.ts", false, false],
+  ["tests/fixture.yaml", false, false],
+  ["tests/unit/state.json", true, true],
   ["tools/testing/jest.ts", false, false],
   ["index.ts", false, false],
 ])("after a change of %s, the result of a file holds: %s, and that of the simulation: %s", (changed, file, suite) => {

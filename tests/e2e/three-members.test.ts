@@ -1,4 +1,5 @@
 import { describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenario } from "./harness";
+import { isRelease } from "./harness/cases/suite";
 import { caOf, issuerSettings } from "./harness/certificates/issuers";
 import { behindDnsCache } from "./harness/cluster/dns-cache";
 import { CA_RESTARTS } from "./harness/program/step-pattern";
@@ -8,7 +9,7 @@ import { documentPreview } from "./harness/reports/previews";
 describeOnCluster("three members", () => {
   let issuerB: string;
   const options = { name: "three", replicas: 3, issuerKind: "Issuer", installed: "newest" } as const;
-  const { step, current } = onScenario(options, async (scenario) => {
+  const { step, current } = onScenario({ ...options, idleUpdates: isRelease }, async (scenario) => {
     issuerB = await scenario.clusterIssuer("b");
     await scenario.addTls();
   });
@@ -58,7 +59,7 @@ describeOnCluster("three members", () => {
     passes: 0,
     document: "previews/rotate.txt",
     renewed: ["server", "peer", "client"],
-    // The same token again does nothing: further updates are part of every change.
+    // The same token again does nothing: the next preview must be empty.
   });
 
   // Only the preview: reissue-specs-full.test.ts carries such a change out.

@@ -38,6 +38,8 @@ export interface ScenarioOptions {
   program?: string;
   /** Leaves out `defaults: 2`. Only one file does that. */
   oldDefaults?: boolean;
+  /** Whether each change is followed by an update that must do nothing. An empty preview always follows. */
+  idleUpdates?: boolean;
 }
 
 export const SCENARIO_OPTIONS: Known<ScenarioOptions> = {
@@ -50,6 +52,7 @@ export const SCENARIO_OPTIONS: Known<ScenarioOptions> = {
   installed: true,
   program: true,
   oldDefaults: true,
+  idleUpdates: true,
 };
 
 /** Name of the etcd cluster in every case; each case has its own namespace. */

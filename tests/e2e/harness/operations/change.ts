@@ -73,12 +73,6 @@ export const CHANGE_OPTIONS: Known<Change> = {
 /** For changes with TLS on before and after. */
 export const OVER_TLS = { from: "https", to: "https" } as const;
 
-/**
- * Idle updates after each change. `.ci/run` runs none, because the preview before them already shows that nothing is
- * left to do.
- */
-const IDLE_UPDATES = process.env.PULUMI_ETCD_E2E_FULL ? 1 : 0;
-
 /** Everything that was observed of a change. */
 export interface Evidence extends Observed {
   startedAt: number;
@@ -121,7 +115,7 @@ export async function carryOut(scenario: Scenario, change: Change): Promise<Evid
     };
     await (change.around ? change.around(scenario, update) : update());
     // The clients keep writing: the next preview and idle updates must not disturb them.
-    const aftermath = await lookAfterwards(scenario, IDLE_UPDATES);
+    const aftermath = await lookAfterwards(scenario, scenario.options.idleUpdates ? 1 : 0);
     const recorded = recordedBetween(before.records, recordsIn(aftermath.state));
     return { startedAt, recorded, aftermath, progress };
   });

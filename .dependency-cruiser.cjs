@@ -20,7 +20,7 @@ const OPERATIONS = {
   create: ["restore", "resize", "migrate", "peers"],
 };
 
-/** Who may import whom: each room, and the rooms that it may use. docs/internals/architecture.md shows what came of it. */
+/** Who may import whom: each module, and the modules that it may use. docs/internals/architecture.md has the resulting diagram. */
 const MAY_USE = {
   config: [],
   manifests: ["config"],
@@ -150,20 +150,20 @@ const RAW_CALLS = {
   "rollout/ports/deleting.ts": ["rollout/data/deletion/delete-data.ts"],
 };
 
-const ROOMS = "^(config|manifests|rollout|components|construct|commands|index[.]ts)";
+const MODULES = "^(config|manifests|rollout|components|construct|commands|index[.]ts)";
 
-/** `rollout/ports` is what every room of the engine speaks to the world by, and `rollout/plan` what it says. */
-function direction([room, uses]) {
-  const allowed = [room, ...uses].map((folder) => `${folder}/`);
+/** Every module of the engine may use `rollout/ports` for I/O, and `rollout/plan` to describe its steps. */
+function direction([part, uses]) {
+  const allowed = [part, ...uses].map((folder) => `${folder}/`);
   return {
-    name: `${room} uses only ${uses.join(", ") || "itself"}`,
+    name: `${part} uses only ${uses.join(", ") || "itself"}`,
     severity: "error",
-    from: { path: `^${room}/` },
+    from: { path: `^${part}/` },
     to: {
-      path: ROOMS,
+      path: MODULES,
       pathNot: [
         `^(${allowed.join("|")})`,
-        ...(room.startsWith("rollout/") ? ["^rollout/(ports|plan)/index[.]ts$", ...Object.keys(RAW_CALLS)] : []),
+        ...(part.startsWith("rollout/") ? ["^rollout/(ports|plan)/index[.]ts$", ...Object.keys(RAW_CALLS)] : []),
       ],
     },
   };
@@ -173,7 +173,7 @@ function door(folder) {
   return {
     name: `${folder}/index.ts is the only door of ${folder}`,
     severity: "error",
-    from: { path: ROOMS, pathNot: `^${folder}/` },
+    from: { path: MODULES, pathNot: `^${folder}/` },
     to: { path: `^${folder}/`, pathNot: `^${folder}/index[.]ts$` },
   };
 }

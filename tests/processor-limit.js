@@ -10,7 +10,7 @@ const FILE_TIMEOUT = Symbol.for("TEST_TIMEOUT_SYMBOL");
 const USAGE = process.threadCpuUsage ? "threadCpuUsage" : "cpuUsage";
 
 /**
- * For tests that get only the processor time that others leave, and may wait minutes for it: the default timeout counts
+ * For tests that get only the CPU time that others leave, and may wait minutes for it: the default timeout counts
  * the time that a test computes. Like Jest's own, it is a timer. Give Jest a long `--testTimeout` for a test that hangs.
  */
 module.exports = class ProcessorLimit extends QuickGlobals {

@@ -5,58 +5,58 @@ import { repository } from "./cluster/clone.ts";
 import { report } from "./progress.ts";
 
 /**
- * Draws the rooms of the code, from the code itself, into docs/internals/architecture.md. With a folder as
- * argument, such as a checkout of an earlier commit, the picture of its rooms is printed instead.
+ * Draws the modules of the code, from the code itself, into docs/internals/architecture.md. With a folder as
+ * argument, such as a checkout of an earlier commit, the picture of its modules is printed instead.
  */
 
-interface Module {
+interface SourceFile {
   source: string;
   dependencies: { resolved: string }[];
 }
 
-interface Room {
+interface Module {
   name: string;
-  /** Rooms that it imports from. */
+  /** Modules that it imports from. */
   uses: Set<string>;
 }
 
 const FOLDERS = ["config", "manifests", "rollout", "components", "commands"];
 const DOCUMENT = join(repository, "docs/internals/architecture.md");
 
-function roomsOf(folder: string): Room[] {
+function modulesOf(folder: string): Module[] {
   const args = [...FOLDERS, "--no-config", "--ts-config", "tsconfig.json", "--ts-pre-compilation-deps"];
   const cruise = spawnSync(join(repository, "node_modules/.bin/depcruise"), [...args, "--output-type", "json"], {
     cwd: folder,
     encoding: "utf8",
     maxBuffer: 1e9,
   });
-  const { modules } = JSON.parse(cruise.stdout) as { modules: Module[] };
-  const rooms = new Map<string, Room>();
-  for (const { source, dependencies } of modules) {
-    const name = roomOf(source);
+  const { modules: files } = JSON.parse(cruise.stdout) as { modules: SourceFile[] };
+  const modules = new Map<string, Module>();
+  for (const { source, dependencies } of files) {
+    const name = moduleOf(source);
     if (!name) continue;
-    const room = rooms.get(name) ?? { name, uses: new Set() };
-    rooms.set(name, room);
+    const part = modules.get(name) ?? { name, uses: new Set() };
+    modules.set(name, part);
     for (const { resolved } of dependencies) {
-      const used = roomOf(resolved);
-      if (used && used !== name) room.uses.add(used);
+      const used = moduleOf(resolved);
+      if (used && used !== name) part.uses.add(used);
     }
   }
-  return [...rooms.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+  return [...modules.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 /** The folder below `rollout`, and elsewhere the folder at the top. */
-function roomOf(file: string): string | undefined {
+function moduleOf(file: string): string | undefined {
   const [top = "", next = "", ...deeper] = file.split("/");
   if (!FOLDERS.includes(top) || !file.endsWith(".ts")) return undefined;
   return top === "rollout" && next !== "ports" && deeper.length > 0 ? `${top}/${next}` : top;
 }
 
 /** A Mermaid graph. Imports that follow from others are left out: they would hide the order. */
-function picture(rooms: Room[]): string[] {
-  // `rollout` itself holds its door and the files of ports, which every room of the engine uses.
-  const shown = rooms.filter(({ name }) => name !== "rollout");
-  const uses = new Map(shown.map((room) => [room.name, expanded(room, shown)]));
+function picture(modules: Module[]): string[] {
+  // `rollout` itself has only its index and the ports, which every module of the engine uses.
+  const shown = modules.filter(({ name }) => name !== "rollout");
+  const uses = new Map(shown.map((part) => [part.name, expanded(part, shown)]));
   const reaches = (from: string, to: string): boolean =>
     [...(uses.get(from) ?? [])].some((next) => next === to || reaches(next, to));
   const id = (name: string) => name.replaceAll("/", "_");
@@ -74,8 +74,8 @@ function picture(rooms: Room[]): string[] {
 }
 
 /** From outside, the engine's door leads to its updates. From within, `rollout` is the ports. */
-function expanded({ name: from, uses }: Room, shown: Room[]): Set<string> {
-  const isShown = (name: string) => shown.some((room) => room.name === name);
+function expanded({ name: from, uses }: Module, shown: Module[]): Set<string> {
+  const isShown = (name: string) => shown.some((part) => part.name === name);
   const door = from.startsWith("rollout/") ? [] : ["rollout/update"];
   return new Set([...uses].flatMap((name) => (isShown(name) ? name : door)).filter(isShown));
 }
@@ -89,9 +89,9 @@ function fill(text: string, section: string, lines: string[]): string {
 }
 
 const [folder] = process.argv.slice(2);
-if (folder) process.stdout.write(`${picture(roomsOf(resolve(folder))).join("\n")}\n`);
+if (folder) process.stdout.write(`${picture(modulesOf(resolve(folder))).join("\n")}\n`);
 else {
   const text = readFileSync(DOCUMENT, "utf8");
-  writeFileSync(DOCUMENT, fill(text, "rooms", picture(roomsOf(repository))));
+  writeFileSync(DOCUMENT, fill(text, "rooms", picture(modulesOf(repository))));
   report("docs/internals/architecture.md has the modules as they are in the code");
 }

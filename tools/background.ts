@@ -5,7 +5,7 @@ import { succeeds } from "./command.ts";
 const SIGNALS: NodeJS.Signals[] = ["SIGINT", "SIGTERM", "SIGHUP"];
 
 /**
- * Starts a command that gets only the processor time that nothing else wants, until `foreground` settles. It ends with this
+ * Starts a command that gets only the CPU time that nothing else wants, until `foreground` settles. It ends with this
  * process.
  *
  * `nice` is not enough: with autogroups Linux shares time between sessions first (sched(7)), and every Pulumi command of the

@@ -4,128 +4,128 @@ import type * as pulumi from "@pulumi/pulumi";
 
 /** The arguments of `EtcdCluster`: the keys of the stack config. All of them are optional. */
 export interface EtcdClusterArgs {
-  /** Selects a set of defaults, which no later release changes. Keys that you set always win. We recommend `2`. It leaves only the Service in the output `endpoints`, keeps an hour of history, prefers a separate zone for each member, admits only members on the peer port, and gives applications PKCS#8 keys. It also sets `pod.liveness` to `process`, and adds the shutdown delay to YAML for GitOps. On a running cluster, setting it is an ordinary update with a rolling restart. Default: 1. */
+  /** Selects a set of defaults that later releases never change. Keys that you set take precedence. We recommend `2`. It lists only the Service in the `endpoints` output, keeps an hour of history, prefers a separate zone for each member, accepts only members on the peer port, and gives applications PKCS#8 keys. It also sets `pod.liveness` to `process`, and adds the shutdown delay to GitOps YAML. Setting it on a running cluster triggers a rolling restart. Default: 1. */
   defaults?: number | undefined;
-  /** Name of the cluster, its workload and its client Service. It must be a DNS label of at most 52 characters, and cannot be changed once the cluster runs. Default: `"etcd"`. */
+  /** Name of the cluster, its workload and its client Service. It must be a DNS label of at most 52 characters, and cannot be changed after creation. Default: `"etcd"`. */
   name?: string | undefined;
-  /** Namespace of the cluster. It cannot be changed once the cluster runs. Default: `"etcd"`. */
+  /** Namespace of the cluster. It cannot be changed after creation. Default: `"etcd"`. */
   namespace?: pulumi.Input<string> | undefined;
-  /** Whether to create the namespace. An existing namespace that this cluster's stack did not create is refused. `pulumi destroy` keeps the namespace, with the members' volumes in it. It cannot go from true back to false. Default: true, unless `namespace` is an Output, is `default`, or begins with `kube-`. */
+  /** Whether to create the namespace. An existing namespace that this cluster's stack did not create is rejected. `pulumi destroy` keeps the namespace and the members' volumes in it. It cannot be changed from true to false. Default: true, unless `namespace` is an Output, is `default`, or starts with `kube-`. */
   createNamespace?: boolean | undefined;
-  /** Number of members: 1, 3, 5 or 7. Even numbers are accepted with a warning, because the additional member does not let the cluster survive more failures. A change adds or removes members one at a time. The other members do not restart, unless `tls.restartPolicy` is `Always`. Default: `3`. */
+  /** Number of members: 1, 3, 5 or 7. An even number causes a warning, because the extra member adds no fault tolerance. Changing it adds or removes members one at a time. The other members do not restart unless `tls.restartPolicy` is `Always`. Default: `3`. */
   replicas?: number | undefined;
-  /** Version of etcd, 3.5.11 or later. Changing it restarts the members one at a time, and an update can move up or down by one minor release at most. Default: the version in the image's tag. Without an image, a new cluster gets 3.7.5, and a running one keeps its version when the package is upgraded. */
+  /** etcd version, 3.5.11 or later. Changing it triggers a rolling restart. An update can upgrade or downgrade by at most one minor version. Default: the version in the image tag. Without an image, a new cluster gets 3.7.5, and an existing cluster keeps its version when you upgrade the package. */
   version?: pulumi.Input<string> | undefined;
-  /** Image of the members. It must contain /usr/local/bin/etcd. Snapshots, restores and recoveries also need `etcdctl` and `etcdutl` in it. Default: `quay.io/coreos/etcd:v<version>`. */
+  /** Container image for the members. It must contain /usr/local/bin/etcd. Snapshots, restores and recoveries also need `etcdctl` and `etcdutl`. Default: `quay.io/coreos/etcd:v<version>`. */
   image?: pulumi.Input<string> | undefined;
   /** When the kubelet pulls the image. Default: `"IfNotPresent"`. */
   imagePullPolicy?: pulumi.Input<"IfNotPresent" | "Always" | "Never"> | undefined;
-  /** The Kubernetes object that runs the members. It cannot be changed once the cluster runs. `PetSet` is short for `{ kind: PetSet }`. */
+  /** The Kubernetes object that runs the members. It cannot be changed after creation. `PetSet` is shorthand for `{ kind: PetSet }`. */
   workload?: "StatefulSet" | "PetSet" | WorkloadArgs | undefined;
   /** The members' volumes. `pulumi destroy` keeps them. */
   storage?: StorageArgs | undefined;
-  /** CPU and memory of each member, as in a container's `resources`. */
+  /** CPU and memory for each member, as in a container's `resources`. */
   resources?: ResourcesArgs | undefined;
-  /** Labels and annotations of every Kubernetes object that pulumi-etcd creates, including pods, claims, Jobs and temporary objects. Keys for one kind of object, such as `pod.labels`, take precedence. A change that reaches the pods restarts the members one at a time. It reissues no certificate. */
+  /** Labels and annotations for every Kubernetes object that pulumi-etcd creates, including pods, PVCs, Jobs and temporary objects. More specific keys, such as `pod.labels`, take precedence. A change that affects the pods triggers a rolling restart. Certificates are not reissued. */
   commonMetadata?: CommonMetadataArgs | undefined;
-  /** Placement of the members' pods, and additions to them. Changes restart the members one at a time. */
+  /** Scheduling and customization of the members' pods. Changes trigger a rolling restart. */
   pod?: PodArgs | undefined;
-  /** Resources, metadata and placement of the pods that take and restore snapshots. Changing it restarts no member. */
+  /** Resources, metadata and scheduling of the pods that take and restore snapshots. Changing it does not restart members. */
   jobs?: JobsArgs | undefined;
-  /** Settings of the Services through which clients and members connect. Changing them restarts no member, with one exception that `stablePeers` describes. */
+  /** The Services that clients and members connect to. Changes do not restart members, except as described for `stablePeers`. */
   service?: ServiceArgs | undefined;
-  /** Creates a NetworkPolicy that limits who may connect to the members. `networkPolicy: {}` uses every default. Default: no NetworkPolicy, because one would cut off clients that it does not list. Changing it restarts no member. */
+  /** Creates a NetworkPolicy that restricts access to the members. `networkPolicy: {}` uses the defaults. Default: no NetworkPolicy, because it would block unlisted clients. Changing it does not restart members. */
   networkPolicy?: NetworkPolicyArgs | undefined;
-  /** Lets Prometheus collect the members' metrics and raise alerts. Of these keys, only `monitoring.tls` restarts the members. */
+  /** Prometheus scraping and alerts. Of these keys, only `monitoring.tls` restarts the members. */
   monitoring?: MonitoringArgs | undefined;
-  /** Creates a CronJob that takes snapshots of the data, verifies them and keeps them in a volume, an S3 bucket or a remote of rclone. Changing it restarts no member, except that `restore` stops them all. */
+  /** Creates a CronJob that takes snapshots, verifies them and stores them in a volume, an S3 bucket or an rclone remote. Changing it does not restart members, except that `restore` stops them all. */
   backup?: BackupArgs | undefined;
-  /** DNS domain of the Kubernetes cluster. It cannot be changed once the cluster runs, because it is part of the members' addresses. Default: `"cluster.local"`. */
+  /** DNS domain of the Kubernetes cluster. It cannot be changed after creation, because it is part of the members' addresses. Default: `"cluster.local"`. */
   clusterDomain?: pulumi.Input<string> | undefined;
-  /** Settings of etcd itself. Each one becomes a flag, under the name that your version of etcd uses. Changing one restarts the members one at a time. */
+  /** etcd settings. Each is passed as the matching flag for your etcd version. Changes trigger a rolling restart. */
   settings?: SettingsArgs | undefined;
-  /** Additional etcd flags without their leading dashes, such as `max-learners`, for everything that `settings` lacks. Changing one restarts the members one at a time. */
+  /** Additional etcd flags without leading dashes, such as `max-learners`, for anything that `settings` does not cover. Changes trigger a rolling restart. */
   extraArgs?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** Additional environment variables of the members, such as GOGC or GOMEMLIMIT. Changing one restarts the members one at a time. */
+  /** Additional environment variables for the members, such as GOGC or GOMEMLIMIT. Changes trigger a rolling restart. */
   extraEnv?: ExtraEnvArgs[] | undefined;
-  /** TLS for client and peer connections. Without it, both are plaintext. TLS can be added, changed and removed while the cluster runs. */
+  /** TLS for client and peer connections. Without it, both are plaintext. TLS can be added, changed and removed on a running cluster. */
   tls?: TlsArgs | undefined;
-  /** Manages etcd's own authentication, and names the user with which updates sign in. Changing `auth.jwt` restarts the members one at a time, but the other keys restart no member. Without `auth`, updates send no password, and with TLS the cluster's client certificate identifies them as root. */
+  /** Manages etcd authentication, and sets the user that updates authenticate as. Only changes to `auth.jwt` trigger a rolling restart. Without `auth`, updates send no password, and with TLS the cluster's client certificate identifies them as root. */
   auth?: AuthArgs | undefined;
-  /** Compacts and defragments the members' databases. No member restarts for that. */
+  /** Compacts and defragments the members' databases, without restarts. */
   maintenance?: MaintenanceArgs | undefined;
-  /** Whether Pulumi refuses to delete or replace the workload, its headless Service and the namespace that the stack has created. Before `pulumi destroy`, set this to false and run `pulumi up`. Changing it restarts no member. Default: `true`. */
+  /** Whether Pulumi refuses to delete or replace the workload, its headless Service and the namespace that the stack created. Before `pulumi destroy`, set this to false and run `pulumi up`. Changing it does not restart members. Default: `true`. */
   protect?: boolean | undefined;
-  /** Takes over a running cluster from another stack. Set it to the owner that the error message names, or only to that owner's ID. The preview shows the takeover. The key has no effect once this stack owns the cluster. */
+  /** Adopts a running cluster from another stack. Set it to the owner named in the error message, or just the owner's ID. The preview shows the adoption. The key has no effect once this stack owns the cluster. */
   adopt?: string | undefined;
-  /** Takes over the etcd of another StatefulSet, such as that of a chart, without a pause: the members of a new cluster join it and copy its data. Clients can use old and new members until you set `removeOld`. It cannot be added to a cluster that already runs. */
+  /** Migrates etcd from another StatefulSet, such as a Helm chart's, without downtime: the new members join the old cluster and replicate its data. Clients can use old and new members until you set `removeOld`. It cannot be added to an existing cluster. */
   migrate?: MigrateArgs | undefined;
-  /** How updates are carried out. */
+  /** How updates are applied. */
   rollout?: RolloutArgs | undefined;
 }
 
 export interface RolloutArgs {
-  /** How long one step may take, such as the restart of a member or the checks before it, as a Go duration. After that time the update fails and names the reason, and the next update continues from there. Work on a large database gets more time. Default: `"5m"`. */
+  /** Timeout for one step, such as a member restart or the checks before it, as a Go duration. On timeout the update fails with the reason, and the next update resumes from there. Steps on a large database get more time. Default: `"5m"`. */
   stepTimeout?: pulumi.Input<string> | undefined;
-  /** How long an update waits for cert-manager to issue a certificate, as a Go duration. Raise it if a person approves the requests. Default: `stepTimeout`. */
+  /** How long an update waits for cert-manager to issue a certificate, as a Go duration. Increase it if requests need manual approval. Default: `stepTimeout`. */
   issueTimeout?: pulumi.Input<string> | undefined;
-  /** How long an update waits for another update of the same cluster to end, as a Go duration. A value below 30s counts as 30s. Default: `stepTimeout`. */
+  /** How long an update waits for another update of the same cluster to finish, as a Go duration. Values below 30s count as 30s. Default: `stepTimeout`. */
   lockTimeout?: pulumi.Input<string> | undefined;
-  /** A token of your choice, such as a date. Each new value restarts the members one at a time, without any other change. Removing the token restarts them, too. */
+  /** An arbitrary token, such as a date. Changing or removing it triggers a rolling restart without any other change. */
   restart?: pulumi.Input<string | number> | undefined;
-  /** Predictions about the members' pods that only warn, where they would otherwise refuse the update. `admission` checks that policies admit the pods, and includes `quota` for ResourceQuotas and `objects` for the objects that the pods name. `nodes` checks that a node can take each pod, `placementPolicy` the rules of a PetSet, `eviction` the disruption budgets, `features` that Kubernetes supports the pods' fields, and `diskSpace` that a volume has room for a defragmentation. Without these checks, an update may stop a member whose next pod cannot start. */
+  /** Preflight checks that only warn instead of failing the update. `admission` checks that policies admit the pods, and includes `quota` (ResourceQuotas) and `objects` (objects that the pods reference). `nodes` checks that each pod fits on a node, `placementPolicy` the PetSet's rules, `eviction` the disruption budgets, `features` that Kubernetes supports the pods' fields, and `diskSpace` that a volume has enough free space to defragment. If you skip a check, an update may stop a member whose new pod cannot start. */
   skipChecks?: pulumi.Input<pulumi.Input<"admission" | "quota" | "objects" | "nodes" | "placementPolicy" | "eviction" | "features" | "diskSpace">[]> | undefined;
-  /** Replaces one member whose data is lost or damaged. Set it to the member's name, such as `etcd-1`. The member is removed, its volume is deleted, and it joins again with a copy of the others' data. Each new value replaces the member once: to replace it again, add a token of your choice, such as `etcd-1/2026-01-01`. All other members must be healthy. */
+  /** Replaces one member whose data is lost or damaged. Set it to the member's name, such as `etcd-1`. The member is removed, its volume is deleted, and it rejoins and resyncs from its peers. Each value is applied once: to repeat the replacement, append a token, as in `etcd-1/2026-01-01`. All other members must be healthy. */
   replace?: pulumi.Input<string> | undefined;
-  /** Recovers a cluster that has lost more than half of its volumes. Set it to the name of the member whose data you want to keep, such as `etcd-1`. Writes that only the lost members had are lost. The data is copied and verified first. Then every member gets a new volume, and the old ones are deleted, including that of this member. Each new value does this once: to do it again, add a token of your choice, such as `etcd-1/2026-01-01`. */
+  /** Recovers a cluster that has lost more than half of its volumes. Set it to the name of the member whose data you want to keep, such as `etcd-1`. Writes that reached only the lost members are lost. The data is copied and verified first. Then every member, including this one, gets a new volume, and the old volumes are deleted. Each value is applied once: to repeat the recovery, append a token, as in `etcd-1/2026-01-01`. */
   recover?: pulumi.Input<string> | undefined;
 }
 
 export interface MigrateArgs {
-  /** Name of the StatefulSet that runs the etcd, in the cluster's namespace. */
+  /** Name of the StatefulSet that runs the old etcd, in the cluster's namespace. */
   statefulSet: pulumi.Input<string>;
-  /** Whether the members of that StatefulSet leave the cluster, and their pods are deleted. Their volumes are kept. Set it once no client uses these members any more. Default: false. */
+  /** Whether to remove the old StatefulSet's members from the cluster and delete their pods. Their volumes are kept. Set it once no clients use the old members. Default: false. */
   removeOld?: pulumi.Input<boolean> | undefined;
 }
 
 export interface MaintenanceArgs {
-  /** A token of your choice, such as a date. Each new value compacts the history and then defragments the members, one at a time and the leader last, which returns free space to their volumes. If the alarm NOSPACE is raised, it is disarmed afterwards. Removing the token does nothing. */
+  /** An arbitrary token, such as a date. Each new value compacts the history and then defragments the members, one at a time and the leader last, which returns free space to their volumes. An active NOSPACE alarm is disarmed afterwards. Removing the token does nothing. */
   defragment?: pulumi.Input<string | number> | undefined;
-  /** Every update defragments the members whose databases have more free space than `freePercent`, one at a time. It compacts no history, waits for a later update while a member is down, and leaves out members without disk space for a second copy of the database. */
+  /** Every update defragments the members whose databases have more free space than `freePercent`, one at a time. It does not compact, is postponed to a later update while a member is down, and skips members without disk space for a second copy of the database. */
   defragmentAbove?: DefragmentAboveArgs | undefined;
-  /** Number of revisions that `defragment` keeps as history, for clients that continue a watch. Default: 1000, or 0 while the alarm NOSPACE is raised. */
+  /** Number of revisions that `defragment` keeps as history, for clients that resume a watch. Default: 1000, or 0 while the NOSPACE alarm is active. */
   keepRevisions?: pulumi.Input<number> | undefined;
 }
 
 export interface DefragmentAboveArgs {
-  /** Share of the database that must be free, from 10 to 99, such as `50`. You must set it if you use `defragmentAbove`. */
+  /** Percentage of the database that must be free space, from 10 to 99, such as `50`. Required. */
   freePercent: pulumi.Input<number>;
-  /** Smaller databases are left alone. The size is that of the file, with its free space. Default: 100Mi. */
+  /** Smaller databases are left alone. This is the file size, including free space. Default: 100Mi. */
   minSize?: pulumi.Input<string | number> | undefined;
 }
 
 export interface AuthArgs {
-  /** Name of a Secret of any type in the cluster's namespace, with `username` and `password` of a user with the role root. Updates and snapshots sign in as this user, and the password is never stored in the state. Every `auth` section needs this key. If you manage authentication by hand and `tls.client.auth` is `required`, you can leave all of `auth` out, because the cluster's client certificate identifies root. You then need it only to add or remove TLS. */
+  /** Name of a Secret of any type in the cluster's namespace, with the `username` and `password` of a user with the root role. Updates and snapshots authenticate as this user. The password is never stored in the state. Required in every `auth` section. If you manage authentication by hand and `tls.client.auth` is `required`, the cluster's client certificate identifies root, so you need `auth` only to add or remove TLS. */
   secretName: pulumi.Input<string>;
-  /** Whether every client must sign in as a user. `true` creates the user root with the password in the Secret, and the users of `users`, before it turns authentication on. Give all clients their users first. Default: authentication stays as it is. */
+  /** Whether clients must authenticate. `true` first creates the root user with the Secret's password and the users in `users`, then enables authentication. Give all clients their credentials first. Default: authentication is left unchanged. */
   enabled?: boolean | undefined;
-  /** Members issue signed tokens for passwords. These survive restarts of members, but become invalid after `ttl`, with another key, and with every change of any user or role. A change restarts the members. Default: etcd's simple tokens, which a member forgets when it restarts. */
+  /** Issues JWTs for password logins. They survive member restarts, but become invalid after `ttl`, or when the key or any user or role changes. Changes trigger a rolling restart. Default: etcd's simple tokens, which a member forgets when it restarts. */
   jwt?: JwtArgs | undefined;
-  /** Users that updates create and maintain, each with a role of the same name. A user that is removed from the list is deleted, but removing the whole list deletes none. Other users and roles stay as they are. */
+  /** Users that updates create and maintain, each with a role of the same name. Removing a user from the list deletes it, but removing the whole list deletes none. Other users and roles are left alone. */
   users?: UserArgs[] | undefined;
 }
 
 export interface UserArgs {
   /** Name of the user, and of its role in etcd. */
   name: pulumi.Input<string>;
-  /** Name of a Secret of any type in the cluster's namespace, with `username` and `password` of this user. A changed password is set by the next update, which invalidates the user's tokens. etcd accepts no password for a user that was created without one. By default the user has no password, and presents a client certificate with its name as the common name. */
+  /** Name of a Secret of any type in the cluster's namespace, with this user's `username` and `password`. The next update applies a changed password, which invalidates the user's tokens. etcd accepts no password for a user created without one. Default: no password; the user presents a client certificate with its name as the common name. */
   secretName?: pulumi.Input<string> | undefined;
   /** The keys that the user may read and write. Default: none. */
   permissions?: PermissionArgs[] | undefined;
 }
 
 export interface PermissionArgs {
-  /** The keys that begin with this text. `""` means every key. Each permission needs either this or `key`. */
+  /** A key prefix. `""` matches every key. Each permission needs either this or `key`. */
   prefix?: pulumi.Input<string> | undefined;
   /** A single key. */
   key?: pulumi.Input<string> | undefined;
@@ -136,58 +136,58 @@ export interface PermissionArgs {
 export interface JwtArgs {
   /** Name of a Secret in the cluster's namespace. */
   secretName: pulumi.Input<string>;
-  /** The entry of that Secret that holds the private key in PEM. With an `HS*` method, it holds the shared secret instead. */
+  /** The Secret key that holds the PEM private key, or the shared secret for an `HS*` method. */
   key: pulumi.Input<string>;
-  /** The algorithm, which must fit the key. Default: `"RS256"`. */
+  /** Signing algorithm. It must match the key. Default: `"RS256"`. */
   signMethod?: pulumi.Input<"RS256" | "RS384" | "RS512" | "PS256" | "PS384" | "PS512" | "ES256" | "ES384" | "ES512" | "HS256" | "HS384" | "HS512"> | undefined;
-  /** How long a token is valid at most. Using it does not extend that time. Default: `"5m"`. */
+  /** Maximum lifetime of a token. Using the token does not extend it. Default: `"5m"`. */
   ttl?: pulumi.Input<string> | undefined;
 }
 
 export interface TlsArgs {
-  /** Creates a cert-manager issuer for this cluster alone. `issuer: {}` uses every default. `tls` needs exactly one of `issuer`, `issuerRef`, `ca` and `secrets`. */
+  /** Creates a dedicated cert-manager issuer for this cluster. `issuer: {}` uses the defaults. `tls` needs exactly one of `issuer`, `issuerRef`, `ca` and `secrets`. */
   issuer?: IssuerArgs | undefined;
-  /** An existing cert-manager issuer of the cluster's certificates. Changing it reissues all of them. */
+  /** An existing cert-manager issuer for the cluster's certificates. Changing it reissues all of them. */
   issuerRef?: IssuerRefArgs | undefined;
-  /** The cluster's own CA, for clusters without cert-manager. `ca: {}` uses every default. Only `pulumi up` renews its certificates. */
+  /** The cluster's own CA, for clusters without cert-manager. `ca: {}` uses the defaults. Only `pulumi up` renews its certificates. */
   ca?: CaArgs | undefined;
-  /** Takes the certificates from Secrets in the cluster's namespace that something else maintains, such as a Vault agent or a corporate PKI. The members mount copies of these Secrets, which an update refreshes once every member trusts their CA. */
+  /** Uses certificates from externally managed Secrets in the cluster's namespace, such as from a Vault agent or a corporate PKI. The members mount copies of these Secrets, which an update refreshes once every member trusts their CA. */
   secrets?: SecretsArgs | undefined;
-  /** Settings of individual certificates. Each alias may appear once. Certificates that are not listed use the defaults. */
+  /** Overrides for individual certificates. Each alias may appear once. Unlisted certificates use the defaults. */
   certificates?: CertificateArgs[] | undefined;
-  /** A client certificate for each application, in a Secret of the cluster's namespace. Adding one restarts no member. It cannot be combined with `tls.secrets`. */
+  /** A client certificate for each application, in a Secret in the cluster's namespace. Adding one does not restart members. It cannot be combined with `tls.secrets`. */
   clients?: ClientCertificateArgs[] | undefined;
-  /** Set this if your issuer restricts names. Certificates then ask only for full names below `<namespace>.svc.<clusterDomain>`, without localhost, short names, the wildcard or IP addresses. Default common names get that suffix too, and etcd gets users of those names. Names that you add stay as written. Clients must connect by full names. It cannot be combined with `tls.secrets`. */
+  /** Set this if your issuer restricts names. Certificates then request only fully qualified names under `<namespace>.svc.<clusterDomain>`, without localhost, short names, the wildcard or IP addresses. Default common names get that suffix too, and matching etcd users are created. Names that you add are not changed. Clients must use fully qualified names. It cannot be combined with `tls.secrets`. */
   qualifiedNamesOnly?: pulumi.Input<boolean> | undefined;
-  /** A token of your choice, such as a date. Each new value reissues every certificate once. TLS must be on already. With `tls.ca`, removing the token reissues them, too. */
+  /** An arbitrary token, such as a date. Each new value reissues every certificate once. TLS must already be on. With `tls.ca`, removing the token also reissues them. */
   rotate?: string | number | undefined;
-  /** Pauses a CA rotation for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Remove this setting to complete the change. */
+  /** Pauses a CA rotation for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Remove this key to finish the rotation. */
   pauseCAChange?: boolean | undefined;
-  /** Whether new certificates restart the members. With `IfRequired`, members load them while they run, and restart only for a change such as other trusted CAs or another Secret. With `Always`, members restart one at a time after every reissue and rotation. Changing the policy itself restarts them once. Default: `"IfRequired"`. */
+  /** Whether new certificates restart the members. With `IfRequired`, members reload them while running, and restart only for changes such as different trusted CAs or a different Secret. With `Always`, every reissue and rotation triggers a rolling restart. Changing the policy itself triggers one too. Default: `"IfRequired"`. */
   restartPolicy?: pulumi.Input<"IfRequired" | "Always"> | undefined;
   /** How members serve clients on port 2379 while TLS is on. */
   client?: ClientArgs | undefined;
-  /** Whom members admit on port 2380. */
+  /** Access control for port 2380. */
   peer?: PeerArgs | undefined;
-  /** Additional CAs that members accept, each from one source: PEM, a ConfigMap or a Secret. The trust bundle contains them in addition to the issuers' CAs. */
+  /** Additional CAs that members trust, each from one source: PEM, a ConfigMap or a Secret. They are added to the trust bundle alongside the issuers' CAs. */
   trustedCAs?: TrustedCAArgs[] | undefined;
-  /** The ConfigMap `<name>-trust-bundle`, from which clients read the CAs. */
+  /** The `<name>-trust-bundle` ConfigMap, from which clients read the CAs. */
   trustBundle?: TrustBundleArgs | undefined;
-  /** Oldest TLS version that members use with clients and with each other. Default: etcd's own default, TLS1.2. */
+  /** Minimum TLS version for client and peer connections. Default: etcd's default, TLS1.2. */
   minVersion?: pulumi.Input<"TLS1.2" | "TLS1.3"> | undefined;
-  /** Cipher suites for TLS 1.2, in Go's names. Default: Go's own selection. The suites of TLS 1.3 cannot be chosen. */
+  /** TLS 1.2 cipher suites, by their Go names. Default: Go's selection. TLS 1.3 suites are not configurable. */
   cipherSuites?: pulumi.Input<pulumi.Input<"TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256" | "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384" | "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256" | "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA" | "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA" | "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256" | "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384" | "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256" | "TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA" | "TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA">[]> | undefined;
 }
 
 export interface TrustBundleArgs {
-  /** Additional labels of the trust bundle. Changing them reissues nothing and restarts no member. */
+  /** Additional labels for the trust bundle. Changing them causes no reissue or restart. */
   labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** Additional annotations of the trust bundle, for example for a replicator or Reloader. Changing them reissues nothing and restarts no member. */
+  /** Additional annotations for the trust bundle, such as for a replicator or Reloader. Changing them causes no reissue or restart. */
   annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }
 
 export interface TrustedCAArgs {
-  /** CA certificates in PEM, without keys. */
+  /** PEM CA certificates, without keys. */
   pem?: pulumi.Input<string> | undefined;
   /** ConfigMap with the certificates. */
   configMap?: ConfigMapArgs | undefined;
@@ -196,60 +196,60 @@ export interface TrustedCAArgs {
 }
 
 export interface PeerArgs {
-  /** Whether port 2380 admits only members, instead of every certificate from a trusted CA. It recognizes them by the name of the first member, which all their certificates have. Default: true with `tls.issuer`, and otherwise false. `defaults: 2` also turns it on with `tls.issuerRef` and `tls.ca`, unless clients share the server's certificate. With `defaults: 2`, it stays off if another key conflicts with it, such as `migrate`. */
+  /** Whether port 2380 accepts only members, rather than any certificate from a trusted CA. Members are recognized by the first member's name, which is in all their certificates. Default: true with `tls.issuer`, otherwise false. `defaults: 2` also turns it on with `tls.issuerRef` and `tls.ca`, unless clients share the server's certificate. With `defaults: 2`, it stays off if another key conflicts with it, such as `migrate`. */
   membersOnly?: pulumi.Input<boolean> | undefined;
 }
 
 export interface ClientArgs {
   /** With `required`, clients need a certificate from a trusted CA. With `none`, only the server presents a certificate, and any client can connect. Default: `"required"`. */
   auth?: pulumi.Input<"required" | "none"> | undefined;
-  /** Serves plaintext in addition to TLS on port 2379, so that clients can switch one at a time. The members still use TLS with each other. Set it when you add TLS, and remove it once all clients use TLS. To remove TLS, set it in an earlier update. Default: `false`. */
+  /** Serves plaintext in addition to TLS on port 2379, so that clients can switch one at a time. Peer traffic still uses TLS. Set it when you add TLS, and remove it once all clients use TLS. To remove TLS, set it in a separate update first. Default: `false`. */
   alsoPlaintext?: pulumi.Input<boolean> | undefined;
-  /** Port 2379 admits only the cluster's own certificates, and those with one of these DNS names or IP addresses. `[]` admits only the cluster's own. It turns etcd's HTTP gateway off, and needs etcd 3.5.15 or later. Default: every certificate of a trusted CA. */
+  /** Restricts port 2379 to the cluster's own certificates and certificates with one of these DNS names or IP addresses. `[]` allows only the cluster's own. Disables etcd's HTTP gateway, and requires etcd 3.5.15 or later. Default: any certificate from a trusted CA. */
   allowedNames?: pulumi.Input<pulumi.Input<string>[]> | undefined;
 }
 
 export interface ClientCertificateArgs {
-  /** Name of the application. The output `clientSecretNames` lists its Secret under this name. */
+  /** Name of the application. The `clientSecretNames` output lists its Secret under this name. */
   name: string;
-  /** Secret for the certificate. Default: `<name>-client-<application>-cert`. With `tls.ca`, it is `<name>-client-<application>-own-cert`. */
+  /** Secret for the certificate. Default: `<name>-client-<application>-cert`, or `<name>-client-<application>-own-cert` with `tls.ca`. */
   secretName?: pulumi.Input<string> | undefined;
-  /** Common name (CN) of the subject, which etcd takes as the user of `auth.users`. `""` leaves it out, as clients of the HTTP gateway need with authentication. Default: the `name` of the application, to which `tls.qualifiedNamesOnly` adds a suffix. */
+  /** Common name (CN) of the subject, which etcd uses as the user name (see `auth.users`). `""` omits it, which HTTP gateway clients need when authentication is on. Default: the application's `name`, to which `tls.qualifiedNamesOnly` adds a suffix. */
   commonName?: pulumi.Input<string> | undefined;
   /** Fields of the subject other than the common name. */
   subject?: CertificateSubjectArgs | undefined;
   /** Lifetime as a Go duration, at least 1h. Default: cert-manager's 2160h (90 days). With `tls.ca`, it is 8760h (a year), because only `pulumi up` renews those certificates. */
   duration?: pulumi.Input<string> | undefined;
-  /** How long before its expiry the certificate is renewed, as a Go duration: at least 5m, and less than the lifetime. Default: a third of the lifetime. */
+  /** How long before expiry the certificate is renewed, as a Go duration: at least 5m, and less than the lifetime. Default: a third of the lifetime. */
   renewBefore?: pulumi.Input<string> | undefined;
   /** The certificate's key. */
   privateKey?: CertificatePrivateKeyArgs | undefined;
-  /** Workloads in the cluster's namespace that read this certificate or the trust bundle only when they start, such as `deployment/storefront`, `statefulset/queue` or `daemonset/agent`. An update restarts them when they need new files or when it has invalidated the token for their password, and waits until they are available. */
+  /** Workloads in the cluster's namespace that read this certificate or the trust bundle only at startup, such as `deployment/storefront`, `statefulset/queue` or `daemonset/agent`. An update restarts them when they need new files or when it has invalidated their auth token, and waits until they are available. */
   restart?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** Declares that the application reads its certificate and the trust bundle again when they change. The preview then does not warn that a new CA cuts it off. */
+  /** Declares that the application reloads its certificate and the trust bundle when they change. The preview then does not warn that a CA rotation cuts it off. */
   reloads?: pulumi.Input<boolean> | undefined;
-  /** Additional labels of the Secret. Changing them reissues nothing and restarts no member. */
+  /** Additional labels for the Secret. Changing them causes no reissue or restart. */
   labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** Additional annotations of the Secret, for example for a replicator or Reloader. Changing them reissues nothing and restarts no member. */
+  /** Additional annotations for the Secret, such as for a replicator or Reloader. Changing them causes no reissue or restart. */
   annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }
 
 export interface CertificateArgs {
   /** Purpose of the certificate: `server` (port 2379), `peer` (port 2380), `client` (for the administrator, CN root) or `metrics-exporter` (exists only if you list it). */
   alias: "server" | "peer" | "client" | "metrics-exporter";
-  /** The cert-manager issuer of this certificate. It can be set only together with `tls.issuerRef`, which is its default. */
+  /** The cert-manager issuer for this certificate. Requires `tls.issuerRef`, which is also the default. */
   issuerRef?: IssuerRefArgs | undefined;
-  /** Set it to `server` to let the administrator use the server's certificate instead of a separate one. Only the alias `client` accepts it. */
+  /** Set it to `server` to let the administrator use the server's certificate instead of a separate one. Valid only for the `client` alias. */
   sameAs?: "server" | undefined;
-  /** Secret for the certificate. Each certificate needs its own. Default: `<name>-<alias>-cert`. With `tls.ca`, it is `<name>-<alias>-own-cert`. */
+  /** Secret for the certificate. Each certificate needs its own. Default: `<name>-<alias>-cert`, or `<name>-<alias>-own-cert` with `tls.ca`. */
   secretName?: pulumi.Input<string> | undefined;
-  /** Common name (CN) of the subject, at most 64 bytes. etcd's authentication takes the CN of a client certificate as the user name. Default: the name of the client Service for `server`, that of the headless Service for `peer`, `root` for `client`, and the alias for `metrics-exporter`. */
+  /** Common name (CN) of the subject, at most 64 bytes. etcd uses a client certificate's CN as the user name. Default: the client Service's name for `server`, the headless Service's name for `peer`, `root` for `client`, and the alias for `metrics-exporter`. */
   commonName?: pulumi.Input<string> | undefined;
   /** Fields of the subject other than the common name. */
   subject?: CertificateSubjectArgs | undefined;
   /** Lifetime as a Go duration, at least 1h. Default: cert-manager's 2160h (90 days). With `tls.ca`, it is 8760h (a year), because only `pulumi up` renews those certificates. */
   duration?: pulumi.Input<string> | undefined;
-  /** How long before its expiry the certificate is renewed, as a Go duration: at least 5m, and less than the lifetime. Default: a third of the lifetime. */
+  /** How long before expiry the certificate is renewed, as a Go duration: at least 5m, and less than the lifetime. Default: a third of the lifetime. */
   renewBefore?: pulumi.Input<string> | undefined;
   /** Additional DNS names. The names that the cluster needs are always included. */
   dnsNames?: pulumi.Input<pulumi.Input<string>[]> | undefined;
@@ -257,7 +257,7 @@ export interface CertificateArgs {
   ipAddresses?: pulumi.Input<pulumi.Input<string>[]> | undefined;
   /** URIs to add to the subject alternative names. */
   uris?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** E-mail addresses to add to the subject alternative names. They cannot be set with `tls.ca`. */
+  /** Email addresses to add to the subject alternative names. Not allowed with `tls.ca`. */
   emailAddresses?: pulumi.Input<pulumi.Input<string>[]> | undefined;
   /** The certificate's key. */
   privateKey?: CertificatePrivateKeyArgs | undefined;
@@ -266,13 +266,13 @@ export interface CertificateArgs {
 }
 
 export interface CertificatePrivateKeyArgs {
-  /** Algorithm of the key. Changing it reissues the certificate. Default: `"RSA"`. */
+  /** Key algorithm. Changing it reissues the certificate. Default: `"RSA"`. */
   algorithm?: pulumi.Input<"RSA" | "ECDSA" | "Ed25519"> | undefined;
-  /** Size of the key in bits. RSA takes 2048 to 8192, and ECDSA takes 256, 384 or 521. Leave it out for Ed25519. Default: 2048 for RSA, and 256 for ECDSA. */
+  /** Key size in bits: 2048 to 8192 for RSA, and 256, 384 or 521 for ECDSA. Omit it for Ed25519. Default: 2048 for RSA, 256 for ECDSA. */
   size?: pulumi.Input<number> | undefined;
-  /** Format of the private key, `PKCS1` or `PKCS8`. Ed25519 always uses `PKCS8`. Default: `PKCS1`, but `defaults: 2` selects `PKCS8` for the certificates of `tls.clients`. */
+  /** Private key encoding, `PKCS1` or `PKCS8`. Ed25519 always uses `PKCS8`. Default: `PKCS1`, but `defaults: 2` selects `PKCS8` for the certificates of `tls.clients`. */
   encoding?: pulumi.Input<"PKCS1" | "PKCS8"> | undefined;
-  /** With `Always`, every new certificate gets a new key. With `Never`, the key is kept, and its algorithm and size cannot be changed. It cannot be set with `tls.ca`, which keeps a key until `tls.rotate`, the algorithm or the size changes. Default: `"Always"`. */
+  /** With `Always`, every new certificate gets a new key. With `Never`, the key is reused, and its algorithm and size cannot be changed. It cannot be set with `tls.ca`, which keeps a key until `tls.rotate`, the algorithm or the size changes. Default: `"Always"`. */
   rotationPolicy?: pulumi.Input<"Always" | "Never"> | undefined;
 }
 
@@ -307,7 +307,7 @@ export interface SecretsArgs {
 }
 
 export interface CaArgs {
-  /** Common name (CN) of the CA's subject, at most 64 bytes. Default: `<name> CA`. From generation 2 on, it is `<name> CA <generation>`. */
+  /** Common name (CN) of the CA's subject, at most 64 bytes. Default: `<name> CA`, or `<name> CA <generation>` from generation 2 on. */
   commonName?: string | undefined;
   /** Fields of the CA's subject other than the common name. */
   subject?: SubjectArgs | undefined;
@@ -315,16 +315,16 @@ export interface CaArgs {
   privateKey?: PrivateKeyArgs | undefined;
   /** Lifetime of the CA as a Go duration in whole hours. Default: `"87600h"`. */
   duration?: string | undefined;
-  /** How long before its expiry an update replaces the CA, as a Go duration in whole hours. Nothing replaces it between updates. Default: a tenth of the lifetime. */
+  /** How long before expiry an update rotates the CA, as a Go duration in whole hours. It is never rotated between updates. Default: a tenth of the lifetime. */
   renewBefore?: string | undefined;
-  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Default: `1`. */
+  /** Changing it rotates the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Default: `1`. */
   generation?: number | undefined;
 }
 
 export interface PrivateKeyArgs {
-  /** Algorithm of the key. Default: `"ECDSA"`. */
+  /** Key algorithm. Default: `"ECDSA"`. */
   algorithm?: "RSA" | "ECDSA" | "Ed25519" | undefined;
-  /** Size of the key in bits. RSA takes 2048 to 8192, and ECDSA takes 256, 384 or 521. Leave it out for Ed25519. Default: 2048 for RSA, and 256 for ECDSA. */
+  /** Key size in bits: 2048 to 8192 for RSA, and 256, 384 or 521 for ECDSA. Omit it for Ed25519. Default: 2048 for RSA, 256 for ECDSA. */
   size?: number | undefined;
 }
 
@@ -348,22 +348,22 @@ export interface SubjectArgs {
 }
 
 export interface IssuerArgs {
-  /** Common name (CN) of the CA's subject, at most 64 bytes. Default: the issuer's name followed by `CA`. From generation 2 on, the generation is added. */
+  /** Common name (CN) of the CA's subject, at most 64 bytes. Default: the issuer's name followed by `CA`. From generation 2 on, the generation is appended. */
   commonName?: pulumi.Input<string> | undefined;
   /** Fields of the CA's subject other than the common name. */
   subject?: IssuerSubjectArgs | undefined;
-  /** The CA's key, which cert-manager keeps in a Secret and never replaces. */
+  /** The CA's key, which cert-manager keeps in a Secret and never rotates. */
   privateKey?: IssuerPrivateKeyArgs | undefined;
   /** Lifetime of the CA as a Go duration. cert-manager renews it with the same key. Default: `"87600h"`. */
   duration?: pulumi.Input<string> | undefined;
-  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. If a parent issuer signs the CA, old certificates still work, because its root stays trusted. To revoke them, also remove the parent (`issuerRef`). Default: `1`. */
+  /** Changing it rotates the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. If a parent issuer signs the CA, old certificates still work, because its root stays trusted. To revoke them, also remove the parent (`issuerRef`). Default: `1`. */
   generation?: number | undefined;
-  /** An existing issuer that signs the CA. Members then trust the root of that issuer. Default: the CA signs itself. */
+  /** An existing issuer that signs the CA. Members then trust that issuer's root. Default: the CA is self-signed. */
   issuerRef?: IssuerRefArgs | undefined;
 }
 
 export interface IssuerRefArgs {
-  /** API group of the issuer. Any other group than cert-manager's names an external issuer. Default: `"cert-manager.io"`. */
+  /** API group of the issuer. Any group other than cert-manager's means an external issuer. Default: `"cert-manager.io"`. */
   apiGroup?: pulumi.Input<string> | undefined;
   /** `Issuer` (in the cluster's namespace) or `ClusterIssuer`. External issuers may be of any kind. Default: `"Issuer"`. */
   kind?: pulumi.Input<string> | undefined;
@@ -372,9 +372,9 @@ export interface IssuerRefArgs {
 }
 
 export interface IssuerPrivateKeyArgs {
-  /** Algorithm of the key. Default: `"ECDSA"`. */
+  /** Key algorithm. Default: `"ECDSA"`. */
   algorithm?: pulumi.Input<"RSA" | "ECDSA" | "Ed25519"> | undefined;
-  /** Size of the key in bits. RSA takes 2048 to 8192, and ECDSA takes 256, 384 or 521. Leave it out for Ed25519. Default: 2048 for RSA, and 256 for ECDSA. */
+  /** Key size in bits: 2048 to 8192 for RSA, and 256, 384 or 521 for ECDSA. Omit it for Ed25519. Default: 2048 for RSA, 256 for ECDSA. */
   size?: pulumi.Input<number> | undefined;
 }
 
@@ -398,80 +398,80 @@ export interface IssuerSubjectArgs {
 }
 
 export interface ExtraEnvArgs {
-  /** Name of the variable. etcd's own variables (ETCD_*) are refused. */
+  /** Name of the variable. etcd's own variables (ETCD_*) are rejected. */
   name: pulumi.Input<string>;
   /** Value of the variable. It is stored as plain text, so do not put secrets here. */
   value: pulumi.Input<string | number>;
 }
 
 export interface SettingsArgs {
-  /** A separate port for HTTP, such as `2383`. Port 2379 then serves only gRPC, which with TLS takes much less CPU. Set it only if your clients use gRPC, or retry on a new connection: while a member stops, this port answers 503 for up to 7 s. HTTP clients, such as APISIX, Patroni and curl, must move to the output `httpEndpoints`. Default: port 2379 serves both. */
+  /** A dedicated HTTP port, such as `2383`. Port 2379 then serves only gRPC, which uses much less CPU with TLS. Set it only if your clients use gRPC or retry on a new connection: while a member shuts down, this port returns 503 for up to 7 s. HTTP clients, such as APISIX, Patroni and curl, must switch to the `httpEndpoints` output. Default: port 2379 serves both. */
   httpPort?: pulumi.Input<number> | undefined;
-  /** A member defragments its database when it starts, if that frees at least this much, such as `500Mi`. The start takes longer, but no client waits. Without disk space for a second copy of the database, the member does not start. Default: never. */
+  /** Defragments a member's database at startup if that frees at least this much, such as `500Mi`. Startup takes longer, but no client is blocked. Without disk space for a second copy of the database, the member does not start. Default: never. */
   defragmentAtStart?: pulumi.Input<string> | undefined;
-  /** Maximum size of the database, as a Kubernetes quantity. When it is reached, etcd refuses writes until space is freed. It cannot be lowered so far that the database fills more than 90 % of it. etcd suggests at most 8Gi. Default: 2Gi. */
+  /** Maximum database size, as a Kubernetes quantity. At this size, etcd rejects writes until space is freed. You cannot lower it so far that the database would fill more than 90 % of it. etcd recommends at most 8Gi. Default: 2Gi. */
   quota?: pulumi.Input<string> | undefined;
-  /** Deletes old revisions of the keys regularly. Without it, the history fills the quota unless clients compact it. It is off by default, and `defaults: 2` turns it on as `retention` describes. */
+  /** Regularly discards old key revisions. Without it, the history fills the quota unless clients compact it. Off by default; `defaults: 2` turns it on (see `retention`). */
   autoCompaction?: AutoCompactionArgs | undefined;
-  /** Number of writes after which a member takes a Raft snapshot and shortens its log. This is not a backup. Default: 10000, or 100000 in etcd 3.5. */
+  /** Number of writes after which a member takes a Raft snapshot and truncates its log. This is not a backup. Default: 10000, or 100000 in etcd 3.5. */
   snapshotCount?: pulumi.Input<number> | undefined;
   /** How often the leader sends a heartbeat, as a Go duration. It should be close to the round-trip time between members. Default: `100ms`. */
   heartbeatInterval?: pulumi.Input<string> | undefined;
   /** How long members wait for a heartbeat before they elect a leader, as a Go duration. It must be at least 5 times `heartbeatInterval`, and at most 50s. Default: `1s`. */
   electionTimeout?: pulumi.Input<string> | undefined;
-  /** Lowest level of the messages that members log. Default: `info`. */
+  /** Minimum log level. Default: `info`. */
   logLevel?: pulumi.Input<"debug" | "info" | "warn" | "error"> | undefined;
-  /** Maximum size of a request, as a Kubernetes quantity. Larger requests delay all others. Default: 1536Ki. */
+  /** Maximum request size, as a Kubernetes quantity. Large requests delay all other requests. Default: 1536Ki. */
   maxRequestSize?: pulumi.Input<string> | undefined;
   /** Maximum number of operations in a transaction. Default: 128. */
   maxTxnOps?: pulumi.Input<number> | undefined;
   /** Maximum number of requests, watch streams and lease renewals that a client can have open on one connection. Default: no limit. */
   maxConcurrentStreams?: pulumi.Input<number> | undefined;
-  /** Detects members whose data differs. A difference raises an alarm, or keeps a member from starting. */
+  /** Detects data inconsistency between members. A mismatch raises an alarm or stops a member from starting. */
   corruptionCheck?: CorruptionCheckArgs | undefined;
 }
 
 export interface CorruptionCheckArgs {
-  /** Whether a member compares its data with the others before it serves, and exits if any of them differs, even if that one is the damaged member. Default: false. */
+  /** Whether a member compares its data with its peers before serving. It exits on any mismatch, even if the peer is the corrupt member. Default: false. */
   initial?: pulumi.Input<boolean> | undefined;
-  /** How often the leader compares the hashes that members compute at each compaction, such as `1m`. This costs little, but needs regular compactions, such as those of `autoCompaction`. Default: never. */
+  /** How often the leader compares the hashes that members compute at each compaction, such as `1m`. This is cheap, but requires regular compaction, such as `autoCompaction`. Default: never. */
   compactHashInterval?: pulumi.Input<string> | undefined;
-  /** How often the leader compares all data of the members, such as `12h`. Every member then reads its whole database. Default: never. */
+  /** How often the leader compares the members' full data, such as `12h`. Every member then reads its whole database. Default: never. */
   interval?: pulumi.Input<string> | undefined;
 }
 
 export interface AutoCompactionArgs {
-  /** Whether `retention` is a time (`periodic`) or a number of revisions (`revision`). Default: `periodic`. */
+  /** Whether `retention` is a duration (`periodic`) or a number of revisions (`revision`). Default: `periodic`. */
   mode?: pulumi.Input<"periodic" | "revision"> | undefined;
-  /** How much history to keep: a Go duration or a number of hours, or with `revision` a number of revisions. `0` keeps all of it. Default: `0`. With `defaults: 2` it is `1h`, unless `mode` is `revision`, `migrate` is set, or `extraArgs` has a flag for compaction. */
+  /** How much history to keep: a Go duration or a number of hours, or a number of revisions in `revision` mode. `0` keeps everything. Default: `0`. With `defaults: 2` it is `1h`, unless `mode` is `revision`, `migrate` is set, or `extraArgs` has a compaction flag. */
   retention?: pulumi.Input<string | number> | undefined;
 }
 
 export interface BackupArgs {
   /** When snapshots are taken: a cron expression in UTC, such as `0 3 * * *`. */
   schedule: pulumi.Input<string>;
-  /** Which snapshots are kept. Older ones are deleted only after a new one was verified. */
+  /** Which snapshots to keep. Old snapshots are deleted only after a new one is verified. */
   retention?: RetentionArgs | undefined;
   /** The volume for the snapshots. `pulumi destroy` keeps it. */
   volume?: VolumeArgs | undefined;
-  /** A bucket for the snapshots, in S3 or in storage with the same API. It cannot be combined with `volume`. */
+  /** An S3 or S3-compatible bucket for the snapshots. It cannot be combined with `volume`. */
   s3?: S3Args | undefined;
-  /** Any other storage that rclone knows, such as GCS or Azure Blob, also with encryption. It cannot be combined with `volume`. */
+  /** Any other storage that rclone supports, such as GCS or Azure Blob, optionally encrypted. It cannot be combined with `volume`. */
   remote?: RemoteArgs | undefined;
   /** Whether an update takes a snapshot before it restarts members for a TLS change or a new etcd version, and before it moves them to another StorageClass. If the snapshot fails, no member is restarted or moved. Default: false. */
   before?: pulumi.Input<boolean> | undefined;
   /** Restores a snapshot. */
   restore?: RestoreArgs | undefined;
-  /** Image that checks new snapshots and deletes old ones. It needs a shell and the usual tools, which etcd's own image lacks. For `s3` or `remote`, it also needs `rclone`. Default: docker.io/library/busybox:1.37.0. With `s3` or `remote`, it is docker.io/rclone/rclone:1.76.0. */
+  /** Image that checks new snapshots and deletes old ones. It needs a shell and the usual tools, which etcd's own image lacks. For `s3` or `remote`, it also needs `rclone`. Default: docker.io/library/busybox:1.37.0, or docker.io/rclone/rclone:1.76.0 with `s3` or `remote`. */
   image?: pulumi.Input<string> | undefined;
 }
 
 export interface RestoreArgs {
-  /** Name of the snapshot, such as `etcd-20260101T030000Z.db`. A new cluster starts with its data. In a running cluster, the data of all members is replaced, and clients fail meanwhile; the present data is saved as another snapshot first. Each value restores once at most: to restore the same snapshot again, add a token of your choice, such as `etcd-20260101T030000Z.db/again`. */
+  /** Name of the snapshot, such as `etcd-20260101T030000Z.db`. A new cluster starts with its data. In a running cluster, the current data is saved as another snapshot and then replaced on all members; client requests fail during the restore. Each value is applied at most once: to restore the same snapshot again, append a token, as in `etcd-20260101T030000Z.db/again`. */
   snapshot: pulumi.Input<string>;
-  /** Whether the snapshot is also restored if no member answers. The present data then cannot be saved, and is lost. Default: false. */
+  /** Whether to restore even if no member responds. The current data then cannot be saved, and is lost. Default: false. */
   discard?: pulumi.Input<boolean> | undefined;
-  /** Where to find the snapshot if another cluster has taken it. Nothing there is written or deleted. Default: where this cluster keeps its own. */
+  /** Where to find a snapshot taken by another cluster. Nothing there is written or deleted. Default: this cluster's backup location. */
   from?: FromArgs | undefined;
 }
 
@@ -480,20 +480,20 @@ export interface FromArgs {
   claim?: pulumi.Input<string> | undefined;
   /** A bucket with snapshots. It cannot be combined with `claim`. */
   s3?: S3Args | undefined;
-  /** A remote of rclone with snapshots. It cannot be combined with `claim`. */
+  /** An rclone remote with snapshots. It cannot be combined with `claim`. */
   remote?: RemoteArgs | undefined;
-  /** Image that reads the snapshot. It needs a shell, and for `s3` or `remote` also `rclone`. Default: `backup.image` if you have set it, and otherwise BusyBox for a claim, or rclone's image for `s3` and `remote`. */
+  /** Image that reads the snapshot. It needs a shell, and for `s3` or `remote` also `rclone`. Default: `backup.image` if set, otherwise BusyBox for a PVC, or rclone's image for `s3` and `remote`. */
   image?: pulumi.Input<string> | undefined;
 }
 
 export interface RemoteArgs {
-  /** A remote of `rclone.conf` and the folder in it, such as `azure:etcd-backups/production`. Clusters may share it: each deletes only its own snapshots. */
+  /** A remote from `rclone.conf` and a directory in it, such as `azure:etcd-backups/production`. Clusters may share it: each deletes only its own snapshots. */
   path: pulumi.Input<string>;
-  /** Name of a Secret in the cluster's namespace with the key `rclone.conf`. All its keys are files in `/etc/rclone`. */
+  /** Name of a Secret in the cluster's namespace with an `rclone.conf` key. All its keys are mounted in `/etc/rclone`. */
   secretName: pulumi.Input<string>;
-  /** The CA of the storage's certificate, if it is a private one. Default: the public CAs in the image. */
+  /** Private CA that signed the storage server's certificate. Default: the public CAs in the image. */
   ca?: StorageCaArgs | undefined;
-  /** ServiceAccount of the pods that connect to this storage, for identities such as IAM roles for service accounts. Default: the namespace's default one. */
+  /** ServiceAccount of the pods that connect to this storage, for identities such as IAM roles for service accounts. Default: the namespace's default. */
   serviceAccountName?: pulumi.Input<string> | undefined;
 }
 
@@ -502,17 +502,17 @@ export interface S3Args {
   bucket: pulumi.Input<string>;
   /** Path in the bucket. Clusters may share it: each deletes only its own snapshots. Default: `<namespace>/<name>`. */
   prefix?: pulumi.Input<string> | undefined;
-  /** URL of the storage, if it is not that of AWS. */
+  /** Endpoint URL, for storage other than AWS. */
   endpoint?: pulumi.Input<string> | undefined;
-  /** Who runs the storage, by [rclone's name](https://rclone.org/s3/#s3-provider), such as `GCS`, `Minio` or `Alibaba`. Some services reject requests unless this names them. Default: `AWS`. With `endpoint`, it is `Other`. */
+  /** S3 provider, by [rclone's name](https://rclone.org/s3/#s3-provider), such as `GCS`, `Minio` or `Alibaba`. Some services reject requests unless this is set. Default: `AWS`, or `Other` with `endpoint`. */
   provider?: pulumi.Input<string> | undefined;
-  /** The CA of the storage's certificate, if it is a private one. Default: the public CAs in the image. */
+  /** Private CA that signed the storage server's certificate. Default: the public CAs in the image. */
   ca?: StorageCaArgs | undefined;
   /** Region of the bucket. Default: us-east-1. */
   region?: pulumi.Input<string> | undefined;
-  /** Name of a Secret in the cluster's namespace with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. It may also have options of rclone, such as `RCLONE_S3_SERVER_SIDE_ENCRYPTION`. Default: none, because the pods have an identity of their own, from `serviceAccountName` or from their node. */
+  /** Name of a Secret in the cluster's namespace with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. It may also hold rclone options, such as `RCLONE_S3_SERVER_SIDE_ENCRYPTION`. Default: none; the pods use the identity of `serviceAccountName` or of their node. */
   secretName?: pulumi.Input<string> | undefined;
-  /** ServiceAccount of the pods that connect to this storage, for identities such as IAM roles for service accounts. Default: the namespace's default one. */
+  /** ServiceAccount of the pods that connect to this storage, for identities such as IAM roles for service accounts. Default: the namespace's default. */
   serviceAccountName?: pulumi.Input<string> | undefined;
 }
 
@@ -538,39 +538,39 @@ export interface ConfigMapArgs {
 }
 
 export interface VolumeArgs {
-  /** Name of an existing PersistentVolumeClaim in the cluster's namespace. Default: one is created, `<name>-backups`. */
+  /** Name of an existing PersistentVolumeClaim in the cluster's namespace. Default: a new PVC named `<name>-backups`. */
   claim?: string | undefined;
-  /** Size of the volume that is created. It can be raised if the StorageClass allows that. Default: room for two snapshots more than are kept, each as large as `settings.quota` allows, and at least 16Gi; that is 20Gi with the other defaults. An existing volume keeps its size. In YAML for GitOps, the default is always 16Gi. */
+  /** Size of the new volume. You can increase it if the StorageClass allows expansion. Default: space for the retained snapshots plus two, each the size of `settings.quota`, and at least 16Gi; that is 20Gi with the other defaults. An existing volume keeps its size. In GitOps YAML, the default is always 16Gi. */
   size?: pulumi.Input<string> | undefined;
-  /** StorageClass of the volume that is created. Default: the default class of the Kubernetes cluster. `""` means no class. It cannot be changed once the volume exists. */
+  /** StorageClass of the new volume. Default: the default StorageClass. `""` means no class. It cannot be changed once the volume exists. */
   class?: pulumi.Input<string> | undefined;
 }
 
 export interface RetentionArgs {
-  /** How many snapshots are kept. By default, a volume or a host keeps 7, and `s3` or `remote` keeps all. */
+  /** Number of snapshots to keep. Default: 7 on a volume or a host, and all in `s3` or `remote`. */
   count?: pulumi.Input<number> | undefined;
-  /** How long snapshots are kept, as a Go duration such as `720h`. The newest three are kept even if they are older. It cannot be combined with `count`. */
+  /** How long to keep snapshots, as a Go duration such as `720h`. The newest three are always kept. It cannot be combined with `count`. */
   age?: pulumi.Input<string> | undefined;
 }
 
 export interface MonitoringArgs {
-  /** Whether members also serve their metrics over TLS, on port 2382, with the server certificate and the rules for clients of port 2379. The PodMonitor then uses this port, with the certificate `metrics-exporter`. It needs `tls`. Changing it restarts the members one at a time. Default: false. */
+  /** Whether members also serve their metrics over TLS, on port 2382, with the server certificate and the same client rules as port 2379. The PodMonitor then uses this port, with the `metrics-exporter` certificate. Requires `tls`. Changing it triggers a rolling restart. Default: false. */
   tls?: pulumi.Input<boolean> | undefined;
-  /** Creates a PodMonitor (monitoring.coreos.com/v1) for the members' metrics. `podMonitor: {}` uses every default. The Prometheus Operator must be installed. */
+  /** Creates a PodMonitor (monitoring.coreos.com/v1) for the members' metrics. `podMonitor: {}` uses the defaults. The Prometheus Operator must be installed. */
   podMonitor?: PodMonitorArgs | undefined;
-  /** Creates a PrometheusRule (monitoring.coreos.com/v1) with alerts. `rules: {}` uses every default. It needs `podMonitor`. */
+  /** Creates a PrometheusRule (monitoring.coreos.com/v1) with alerts. `rules: {}` uses the defaults. Requires `podMonitor`. */
   rules?: RulesArgs | undefined;
 }
 
 export interface RulesArgs {
-  /** Additional labels, by which your Prometheus selects its rules. */
+  /** Additional labels, to match your Prometheus's rule selector. */
   labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }
 
 export interface PodMonitorArgs {
-  /** Additional labels, by which your Prometheus selects its PodMonitors. */
+  /** Additional labels, to match your Prometheus's PodMonitor selector. */
   labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** How often the metrics are read. Default: that of your Prometheus. */
+  /** Scrape interval. Default: Prometheus's global interval. */
   interval?: pulumi.Input<string> | undefined;
 }
 
@@ -579,102 +579,102 @@ export interface NetworkPolicyArgs {
   clients?: pulumi.Input<pulumi.Input<networking.v1.NetworkPolicyPeer>[]> | undefined;
   /** Who may connect to port 2381, which serves metrics over plain HTTP. With `monitoring.tls`, the list applies to port 2382 instead. An empty list allows nobody, and `{ podSelector: {} }` allows every pod in the cluster's namespace. Default: `[{"podSelector":{}}]`. */
   metrics?: pulumi.Input<pulumi.Input<networking.v1.NetworkPolicyPeer>[]> | undefined;
-  /** Allows the outgoing connections that members and Jobs need, for a namespace that denies all traffic. In a namespace without such a policy, it blocks every other outgoing connection of these pods. `egress: {}` uses every default. By default, the NetworkPolicy does not cover outgoing connections. */
+  /** Allows the egress that members and Jobs need, for a default-deny namespace. In any other namespace, it blocks all other egress from these pods. `egress: {}` uses the defaults. By default, the NetworkPolicy does not cover egress. */
   egress?: EgressArgs | undefined;
 }
 
 export interface EgressArgs {
-  /** The DNS servers, as in a NetworkPolicy's `to`. Default: every destination on the ports 53 and 5353, which includes caches on the nodes. */
+  /** The DNS servers, as in a NetworkPolicy's `to`. Default: any destination on ports 53 and 5353, which includes node-local caches. */
   dns?: pulumi.Input<pulumi.Input<networking.v1.NetworkPolicyPeer>[]> | undefined;
-  /** Where Jobs may connect to for `backup.s3` or `backup.remote`, on any port. Include the service that grants their credentials. Default: every destination. */
+  /** Destinations that Jobs may reach for `backup.s3` or `backup.remote`, on any port. Include the service that issues their credentials. Default: any destination. */
   storage?: pulumi.Input<pulumi.Input<networking.v1.NetworkPolicyPeer>[]> | undefined;
 }
 
 export interface ServiceArgs {
-  /** Type of the client Service. `ClusterIP` serves only clients in the Kubernetes cluster, while `NodePort` and `LoadBalancer` also serve those outside. With TLS, the names and addresses that they connect to must be in `tls.certificates[server].dnsNames` and `ipAddresses`. Default: `"ClusterIP"`. */
+  /** Type of the client Service. `ClusterIP` serves only clients in the Kubernetes cluster, while `NodePort` and `LoadBalancer` also serve external clients. With TLS, the names and addresses that external clients use must be in `tls.certificates[server].dnsNames` and `ipAddresses`. Default: `"ClusterIP"`. */
   type?: pulumi.Input<"ClusterIP" | "NodePort" | "LoadBalancer"> | undefined;
-  /** Whether each member also gets a Service of its own, `<name>-0` and so on, for clients outside that connect to every member. These Services have the same settings, except `nodePort`. Default: false. */
+  /** Whether each member also gets its own Service (`<name>-0` and so on), for external clients that connect to every member. These Services have the same settings, except `nodePort`. Default: false. */
   perMember?: boolean | undefined;
-  /** Whether the output `endpoints` has only the Service, which always leads to a ready member. Otherwise it also names the pods, and a request may then stall on a pod that restarts. Default: false, or true with `defaults: 2`. */
+  /** Whether the `endpoints` output lists only the Service, which always routes to a ready member. Otherwise it also lists the pods, and a request may stall on a restarting pod. Default: false, or true with `defaults: 2`. */
   stableEndpoints?: pulumi.Input<boolean> | undefined;
-  /** Whether members dial each other through a ClusterIP Service for each, `<name>-0-peer` and so on, so that restarts need not wait for DNS caches. Changing it reissues the peer certificate, which restarts the members only if `tls.restartPolicy` is `Always`. With TLS, the network must keep the source address of connections to Services. Default: false. */
+  /** Whether members dial each other through per-member ClusterIP Services (`<name>-0-peer` and so on), so that restarts need not wait for DNS caches. Changing it reissues the peer certificate, which restarts the members only if `tls.restartPolicy` is `Always`. With TLS, the network must preserve the source IP of connections to Services. Default: false. */
   stablePeers?: boolean | undefined;
-  /** Additional annotations, such as those that set up a load balancer. */
+  /** Additional annotations, such as load balancer settings. */
   annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Additional labels. */
   labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** Port on every node, with `NodePort` or `LoadBalancer`. Default: Kubernetes chooses a free one, or keeps the present one. */
+  /** Port on every node, with `NodePort` or `LoadBalancer`. Default: Kubernetes picks a free port, or keeps the current one. */
   nodePort?: pulumi.Input<number> | undefined;
-  /** The implementation of the load balancer, if the type is `LoadBalancer`. Default: that of the Kubernetes cluster. It cannot be changed while the type is `LoadBalancer`. */
+  /** Load balancer implementation, if the type is `LoadBalancer`. Default: the Kubernetes cluster's default. It cannot be changed while the type is `LoadBalancer`. */
   loadBalancerClass?: pulumi.Input<string> | undefined;
   /** The addresses that may connect, in CIDR notation, if the type is `LoadBalancer`. Default: all. */
   loadBalancerSourceRanges?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** How a `NodePort` or `LoadBalancer` routes connections from outside. With `Local`, they reach only members on the node that they arrive at, and keep the client's address. Default: `Cluster`. */
+  /** How a `NodePort` or `LoadBalancer` routes external traffic. `Local` routes only to members on the receiving node, and preserves the client IP. Default: `Cluster`. */
   externalTrafficPolicy?: pulumi.Input<"Cluster" | "Local"> | undefined;
-  /** Whether Services have addresses of both IP families. Also applies to the headless Service, which gives members their DNS names. Members listen on both families. Default: `SingleStack`. With two `ipFamilies`, it is `RequireDualStack`. */
+  /** Whether Services have addresses of both IP families. Also applies to the headless Service, which gives members their DNS names. Members listen on both families. Default: `SingleStack`, or `RequireDualStack` with two `ipFamilies`. */
   ipFamilyPolicy?: pulumi.Input<"SingleStack" | "PreferDualStack" | "RequireDualStack"> | undefined;
-  /** IP families of the Services, also of the headless one. The first cannot be changed once the Services exist, and stays if the key is removed. Default: that of the Kubernetes cluster. */
+  /** IP families of the Services, including the headless Service. The first cannot be changed once the Services exist, even by removing this key. Default: the Kubernetes cluster's default. */
   ipFamilies?: pulumi.Input<pulumi.Input<"IPv4" | "IPv6">[]> | undefined;
 }
 
 export interface JobsArgs {
-  /** CPU and memory of the pods, as in a container's `resources`. A restore tests the snapshot by running etcd on it, so allow as much memory as a member needs. */
+  /** CPU and memory for the pods, as in a container's `resources`. A restore tests the snapshot by running etcd on it, so allow as much memory as a member needs. */
   resources?: JobsResourcesArgs | undefined;
-  /** Additional labels of the pods. */
+  /** Additional labels for the pods. */
   labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** Additional annotations of the pods. */
+  /** Additional annotations for the pods. */
   annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** Labels of the nodes on which snapshots are taken. A restore runs where members do. Default: `pod.nodeSelector`. */
+  /** Node selector for the pods that take snapshots. Restores run where the members do. Default: `pod.nodeSelector`. */
   nodeSelector?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Affinity of the pods that take snapshots. Default: none. */
   affinity?: pulumi.Input<core.v1.Affinity> | undefined;
-  /** Taints of nodes that the pods tolerate, in addition to `pod.tolerations`. */
+  /** Tolerations for the pods, in addition to `pod.tolerations`. */
   tolerations?: pulumi.Input<pulumi.Input<core.v1.Toleration>[]> | undefined;
   /** Name of the PriorityClass. */
   priorityClassName?: pulumi.Input<string> | undefined;
 }
 
 export interface JobsResourcesArgs {
-  /** Resources that are reserved for each container. Default: cpu 50m and memory 64Mi, or the limit if that is lower. */
+  /** Resource requests for each container. Default: cpu 50m and memory 64Mi, or the limit if that is lower. */
   requests?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** Maximum resources of each container. Default: no limit. */
+  /** Resource limits for each container. Default: no limit. */
   limits?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }
 
 export interface PodArgs {
-  /** Additional labels of the pods. */
+  /** Additional labels for the pods. */
   labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** Additional annotations of the pods. */
+  /** Additional annotations for the pods. */
   annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** Labels of the nodes on which members may run. */
+  /** Node selector for the members. */
   nodeSelector?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Affinity of the pods. Default: a separate node for each member if possible. `podAntiAffinity` replaces that default. */
   affinity?: pulumi.Input<core.v1.Affinity> | undefined;
-  /** How members are spread over zones or nodes. A constraint without a `labelSelector` selects the members of this cluster. There are no constraints by default, but with `defaults: 2` members prefer separate zones. Set `[]` to turn that off. */
+  /** How members are spread over zones or nodes. A constraint without a `labelSelector` selects the members of this cluster. Default: none, but with `defaults: 2` members prefer separate zones. Set `[]` to turn that off. */
   topologySpreadConstraints?: pulumi.Input<pulumi.Input<core.v1.TopologySpreadConstraint>[]> | undefined;
-  /** Taints of nodes that members tolerate. */
+  /** Tolerations for the members. */
   tolerations?: pulumi.Input<pulumi.Input<core.v1.Toleration>[]> | undefined;
   /** Name of the PriorityClass. */
   priorityClassName?: pulumi.Input<string> | undefined;
-  /** Secrets with which the kubelet pulls the images. */
+  /** Secrets for pulling the images. */
   imagePullSecrets?: ImagePullSecretArgs[] | undefined;
   /** Name of the ServiceAccount. Default: `default`. */
   serviceAccountName?: pulumi.Input<string> | undefined;
   /** Whether the containers get the ServiceAccount's token. Default: false, because etcd does not need it. */
   automountServiceAccountToken?: pulumi.Input<boolean> | undefined;
-  /** Security context of the pods. Its fields replace those of the default, which fits the Pod Security Standard `restricted`. `null` removes a field, for platforms that assign user and group themselves. */
+  /** Security context of the pods. Its fields override the defaults, which meet the `restricted` Pod Security Standard. `null` removes a field, for platforms that assign the user and group themselves. */
   securityContext?: pulumi.Input<core.v1.PodSecurityContext> | undefined;
-  /** What the liveness probe checks: that the member can `read` its database, only that its `process` answers, or that it has a `leader`. The last frees the clients of a member that is cut off, but also restarts the survivors of a lost quorum. A member cannot read while it is defragmented, so with `read` or `leader` Kubernetes kills it after 2 minutes of that. The default is `process` with `defaults: 2`, and for a new cluster that Pulumi creates. Otherwise a running cluster keeps its probe, and YAML for GitOps gets `read`. */
+  /** What the liveness probe checks: that the member can `read` its database, only that its `process` responds, or that it has a `leader`. `leader` lets clients of a partitioned member fail over, but also restarts the surviving members after quorum loss. A member cannot read during defragmentation, so with `read` or `leader` Kubernetes kills it if that takes over 2 minutes. Default: `process` with `defaults: 2` and for new clusters that Pulumi creates. Otherwise a running cluster keeps its probe, and GitOps YAML gets `read`. */
   liveness?: pulumi.Input<"read" | "process" | "leader"> | undefined;
-  /** For how many seconds, at most 30, a member keeps serving after its pod has begun to terminate, so that Services stop sending clients to it first. Raise it behind a load balancer. It needs Kubernetes 1.30 or later, where the default is 2. Members that run without a delay get that default with their next rolling restart. YAML for GitOps has it only with `defaults: 2`. */
+  /** Seconds (at most 30) that a member keeps serving after its pod starts terminating, so that Services stop routing to it first. Increase it behind a load balancer. Requires Kubernetes 1.30 or later, where the default is 2. Members running without a delay get that default at their next rolling restart. GitOps YAML gets it only with `defaults: 2`. */
   shutdownDelaySeconds?: pulumi.Input<number> | undefined;
   /** Containers that run before etcd starts. */
   initContainers?: pulumi.Input<pulumi.Input<core.v1.Container>[]> | undefined;
-  /** Containers that run next to etcd. A member is only ready if they are ready, too, and an update waits for that. */
+  /** Containers that run alongside etcd. A member is ready only when its sidecars are, and updates wait for that. */
   sidecars?: pulumi.Input<pulumi.Input<core.v1.Container>[]> | undefined;
   /** Volumes for `initContainers` and `sidecars`. */
   volumes?: pulumi.Input<pulumi.Input<core.v1.Volume>[]> | undefined;
-  /** Any further fields of the pod spec, such as `dnsConfig`, `hostAliases` or `runtimeClassName`. The pods of Jobs get them too, apart from those that only suit a member. Fields that have a key of their own, or that would break the members, are refused. */
+  /** Other pod spec fields, such as `dnsConfig`, `hostAliases` or `runtimeClassName`. Job pods get them too, except for member-specific fields. Fields that have a dedicated key, or that would break the members, are rejected. */
   spec?: pulumi.Input<Omit<core.v1.PodSpec, "affinity" | "automountServiceAccountToken" | "imagePullSecrets" | "initContainers" | "nodeSelector" | "priorityClassName" | "securityContext" | "serviceAccountName" | "tolerations" | "topologySpreadConstraints" | "volumes" | "containers" | "serviceAccount" | "hostname" | "hostnameOverride" | "subdomain" | "priority" | "preemptionPolicy" | "overhead" | "nodeName" | "restartPolicy" | "activeDeadlineSeconds" | "ephemeralContainers" | "schedulingGates" | "enableServiceLinks" | "terminationGracePeriodSeconds">> | undefined;
 }
 
@@ -684,33 +684,33 @@ export interface ImagePullSecretArgs {
 }
 
 export interface CommonMetadataArgs {
-  /** Labels of every object. */
+  /** Labels for every object. */
   labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** Annotations of every object. */
+  /** Annotations for every object. */
   annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }
 
 export interface ResourcesArgs {
-  /** Resources that are reserved for each member. Default: cpu 100m and memory 256Mi. If you set only `limits`, that default does not apply, and Kubernetes requests as much as the limits. */
+  /** Resource requests for each member. Default: cpu 100m and memory 256Mi. If you set only `limits`, Kubernetes uses the limits as requests instead. */
   requests?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** Maximum resources of each member. Default: no limit. */
+  /** Resource limits for each member. Default: no limit. */
   limits?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }
 
 export interface StorageArgs {
-  /** Size of each member's volume, as a Kubernetes quantity. It can be raised if the StorageClass allows that: the volumes grow while the members run. Default: `"8Gi"`. */
+  /** Size of each member's volume, as a Kubernetes quantity. You can increase it if the StorageClass allows expansion: the volumes are expanded online. Default: `"8Gi"`. */
   size?: pulumi.Input<string> | undefined;
-  /** StorageClass of the members' volumes. Default: the default class of the Kubernetes cluster. `""` means no class. If it changes, one member after the other gets a new volume and copies the data of the others. */
+  /** StorageClass of the members' volumes. Default: the default StorageClass. `""` means no class. Changing it gives each member a new volume, one at a time, and the member resyncs from its peers. */
   class?: pulumi.Input<string> | undefined;
-  /** Additional labels of the members' PersistentVolumeClaims, for example for cost reports. Changing them restarts no member. */
+  /** Additional labels for the members' PVCs, such as for cost reports. Changing them does not restart members. */
   labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** Additional annotations of the members' PersistentVolumeClaims, for example for backup tools. Changing them restarts no member. */
+  /** Additional annotations for the members' PVCs, such as for backup tools. Changing them does not restart members. */
   annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }
 
 export interface WorkloadArgs {
-  /** `StatefulSet` (works in any Kubernetes cluster) or `PetSet` of apps.k8s.appscode.com/v1, whose controller must be installed. Default: `"StatefulSet"`. */
+  /** `StatefulSet` works in any Kubernetes cluster. `PetSet` (apps.k8s.appscode.com/v1) requires the PetSet controller. Default: `"StatefulSet"`. */
   kind?: "StatefulSet" | "PetSet" | undefined;
-  /** Name of the PlacementPolicy of a PetSet. A StatefulSet cannot have one. Default: `default`. */
+  /** Name of the PetSet's PlacementPolicy. Not allowed with a StatefulSet. Default: `default`. */
   podPlacementPolicy?: pulumi.Input<string> | undefined;
 }

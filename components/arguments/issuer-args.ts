@@ -5,28 +5,28 @@ import type * as pulumi from "@pulumi/pulumi";
 export interface EtcdIssuerArgs {
   /** The issuer, its CA and the CA's Secret are called `<name>-ca-<generation>`. Default: the component's name. */
   name?: string | undefined;
-  /** An existing namespace. An Issuer needs that of its clusters. A ClusterIssuer needs cert-manager's cluster resource namespace, by default `cert-manager`. */
+  /** An existing namespace. An Issuer must be in its clusters' namespace, and a ClusterIssuer in cert-manager's cluster resource namespace, by default `cert-manager`. */
   namespace?: pulumi.Input<string> | undefined;
-  /** With a ClusterIssuer, everybody who may create a Certificate in any namespace gets one of this CA. Default: `"Issuer"`. */
+  /** With a ClusterIssuer, anyone who can create a Certificate in any namespace can get one from this CA. Default: `"Issuer"`. */
   kind?: "Issuer" | "ClusterIssuer" | undefined;
-  /** Labels and annotations of the issuers, the CA's Certificate and its Secret. Changing them keeps the CA. */
+  /** Labels and annotations for the issuers, the CA's Certificate and its Secret. Changing them keeps the CA. */
   commonMetadata?: EtcdIssuerCommonMetadataArgs | undefined;
-  /** Common name (CN) of the CA's subject, at most 64 bytes. Default: the issuer's name followed by `CA`. From generation 2 on, the generation is added. */
+  /** Common name (CN) of the CA's subject, at most 64 bytes. Default: the issuer's name followed by `CA`. From generation 2 on, the generation is appended. */
   commonName?: pulumi.Input<string> | undefined;
   /** Fields of the CA's subject other than the common name. */
   subject?: EtcdIssuerSubjectArgs | undefined;
-  /** The CA's key, which cert-manager keeps in a Secret and never replaces. */
+  /** The CA's key, which cert-manager keeps in a Secret and never rotates. */
   privateKey?: EtcdIssuerPrivateKeyArgs | undefined;
   /** Lifetime of the CA as a Go duration. cert-manager renews it with the same key. Default: `"87600h"`. */
   duration?: pulumi.Input<string> | undefined;
-  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. If a parent issuer signs the CA, old certificates still work, because its root stays trusted. To revoke them, also remove the parent (`issuerRef`). Default: `1`. */
+  /** Changing it rotates the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. If a parent issuer signs the CA, old certificates still work, because its root stays trusted. To revoke them, also remove the parent (`issuerRef`). Default: `1`. */
   generation?: number | undefined;
-  /** An existing issuer that signs the CA. Members then trust the root of that issuer. Default: the CA signs itself. */
+  /** An existing issuer that signs the CA. Members then trust that issuer's root. Default: the CA is self-signed. */
   issuerRef?: EtcdIssuerIssuerRefArgs | undefined;
 }
 
 export interface EtcdIssuerIssuerRefArgs {
-  /** API group of the issuer. Any other group than cert-manager's names an external issuer. Default: `"cert-manager.io"`. */
+  /** API group of the issuer. Any group other than cert-manager's means an external issuer. Default: `"cert-manager.io"`. */
   apiGroup?: pulumi.Input<string> | undefined;
   /** `Issuer` (in the cluster's namespace) or `ClusterIssuer`. External issuers may be of any kind. Default: `"Issuer"`. */
   kind?: pulumi.Input<string> | undefined;
@@ -35,9 +35,9 @@ export interface EtcdIssuerIssuerRefArgs {
 }
 
 export interface EtcdIssuerPrivateKeyArgs {
-  /** Algorithm of the key. Default: `"ECDSA"`. */
+  /** Key algorithm. Default: `"ECDSA"`. */
   algorithm?: pulumi.Input<"RSA" | "ECDSA" | "Ed25519"> | undefined;
-  /** Size of the key in bits. RSA takes 2048 to 8192, and ECDSA takes 256, 384 or 521. Leave it out for Ed25519. Default: 2048 for RSA, and 256 for ECDSA. */
+  /** Key size in bits: 2048 to 8192 for RSA, and 256, 384 or 521 for ECDSA. Omit it for Ed25519. Default: 2048 for RSA, 256 for ECDSA. */
   size?: pulumi.Input<number> | undefined;
 }
 
@@ -61,8 +61,8 @@ export interface EtcdIssuerSubjectArgs {
 }
 
 export interface EtcdIssuerCommonMetadataArgs {
-  /** Labels of every object. */
+  /** Labels for every object. */
   labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** Annotations of every object. */
+  /** Annotations for every object. */
   annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }

@@ -21,6 +21,7 @@ export interface FieldChange {
  * - `expand`: the members' volumes grow, and nothing else changes
  * - `defragment`: the members' databases are defragmented, and nothing else changes
  * - `replace`: one member gets a new volume, and joins again; the spec of the members does not change
+ * - `restore`: the data is replaced by a snapshot, or recovered from a surviving member
  */
 export type OperationKind =
   | "create"

@@ -89,7 +89,7 @@ a list entry. \`EtcdHosts\` has [its own page](hosts-keys.md). \`make schema\` g
       keys: ["tls.client", "tls.peer", "tls.trustedCAs", "tls.minVersion", "tls.cipherSuites"],
     },
     {
-      title: "TLS: rotation and a new CA",
+      title: "TLS: certificate and CA rotation",
       introduction:
         "To rotate the CA, increment `tls.issuer.generation` or `tls.ca.generation`. The [TLS guide](../tls.md) has the steps.",
       keys: ["tls.rotate", "tls.pauseCAChange", "tls.restartPolicy"],
@@ -149,7 +149,7 @@ a list entry. \`EtcdHosts\` has [its own page](hosts-keys.md). \`make schema\` g
       ],
     },
     {
-      title: "Taking over a cluster",
+      title: "Adoption and migration",
       introduction:
         "You can [adopt a cluster from another stack](../access.md), or [migrate from another StatefulSet](../migrate.md).",
       keys: ["adopt", "migrate"],

@@ -2,6 +2,11 @@ import type { PlanStep, StepReport } from "../ports";
 import { displayText } from "./display";
 import { doneText } from "./summary";
 
+const SUFFIXES = ["th", "st", "nd", "rd"];
+
+/** An update has fewer than 21 rolling restarts. */
+const ordinal = (count: number): string => `${count}${SUFFIXES[count] ?? "th"}`;
+
 /**
  * The status line of an update. In a 120-column terminal, Pulumi leaves as few as 19 columns for it, so the member and
  * the progress come first.
@@ -36,7 +41,7 @@ export class Status {
   during(activity: string): string {
     if (!this.restart) return this.running ? this.placed(this.running, activity) : activity;
     const { step, place, count, isDone } = this.restart;
-    return `${step.member} ${place!.turn}/${place!.of}${isDone ? " done" : ""}, rolling restart ${count}: ${activity}`;
+    return `${step.member} ${place!.turn}/${place!.of}${isDone ? " done" : ""}, ${ordinal(count!)} rolling restart: ${activity}`;
   }
 
   private placed(step: PlanStep, text: string): string {

@@ -40,7 +40,7 @@ export class Stack {
     return this.#measure(UP, roundTripMs);
   }
 
-  /** Leaves the processor to the members and their clients, as if Pulumi ran on another machine. */
+  /** Leaves the CPU to the members and their clients, as if Pulumi ran on another machine. */
   upBesideClients(roundTripMs: number): Promise<Sample> {
     return this.#measure(UP, roundTripMs, yielding);
   }

@@ -89,7 +89,7 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
     expect(members).not.toEqual([]);
   });
 
-  step("the application has a certificate of the new CA, and that of the former CA opens nothing", async () => {
+  step("the application has a certificate of the new CA, and that of the previous CA opens nothing", async () => {
     expect(await portsOpenTo(current(), APPLICATION)).toEqual([2379]);
     expect(await portsOpenTo(current(), "former-orders")).toEqual([]);
   });

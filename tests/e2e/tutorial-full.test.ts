@@ -130,7 +130,7 @@ function describeTutorial(): void {
       inTurn(async () => {
         await follow(/Start the application/);
         lock = await stored("http", "lock");
-        expect(await follow(/Add TLS/)).toMatch(/EtcdCluster .* etcd-\d 3\/3, rolling/);
+        expect(await follow(/Add TLS/)).toMatch(/EtcdCluster .* etcd-\d 3\/3, 2nd/);
         await expect(stored("http", "lock")).rejects.toThrow("deadline exceeded");
         await follow(/interrupt the update/);
         const revisions = await kubectl("get", "pods", "-o=jsonpath={..labels.controller-revision-hash}");

@@ -267,7 +267,7 @@ describe("a template that cannot start", () => {
   });
 });
 
-test("if all members are down behind a DNS cache, writes are back as soon as it forgets their former pods", async () => {
+test("if all members are down behind a DNS cache, writes are back as soon as it forgets their previous pods", async () => {
   const scenario = await outOfMemory();
   const { network, raft, timeline } = scenario.world;
   network.dnsCacheMs = 30_000;

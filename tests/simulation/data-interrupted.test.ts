@@ -88,7 +88,9 @@ test.each([
   await stack.up({ recover });
   stack.harm("lost", 0, 1);
   expect((await stack.preview({ recover: undefined })).warnings[0]).toContain(`name ${next} in etcd:rollout.recover`);
-  expect((await stack.up()).error).toMatch(new RegExp(`etcd:rollout.recover = .* works only once. Write ${next} instead`));
+  expect((await stack.up()).error).toMatch(
+    new RegExp(`etcd:rollout.recover = .* works only once. Write ${next} instead`),
+  );
   expect((await stack.up({ recover: next })).error).toBeUndefined();
   await stack.verifyHealthy();
 });

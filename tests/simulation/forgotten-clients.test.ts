@@ -43,7 +43,7 @@ test("an expired one fails no job, and `reloads` ends the alert", async () => {
   expect((await job(specWith({ reloads: true }))).day).toBeGreaterThan(110);
 });
 
-test("an application elsewhere counts with the present certificate, and gets a note on the former one", async () => {
+test("an application elsewhere counts with the present certificate, and gets a note on the previous one", async () => {
   const { world, job } = await begin(false);
   const first = await job();
   expect(first.day).toBe(90);

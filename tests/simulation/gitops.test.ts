@@ -224,7 +224,9 @@ describe("a lock file that cannot be used is an error before any write, and --wr
   test("but it leaves the file of another cluster alone", async () => {
     const [story, other] = [await running({}), await running({})];
     writeFileSync(story.lock, readFileSync(other.lock));
-    await expect(story.update({}, { writesLock: true })).rejects.toThrow(/belongs to a different cluster.*delete the file/);
+    await expect(story.update({}, { writesLock: true })).rejects.toThrow(
+      /belongs to a different cluster.*delete the file/,
+    );
     rmSync(story.lock);
     await story.update({}, { writesLock: true });
     await story.expectSettled({});

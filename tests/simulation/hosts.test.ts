@@ -103,7 +103,7 @@ test("a second disk is lost during a replacement, and the advice leads on", () =
     ],
   }));
 
-test("a host that is replaced in the middle of a change of the CA gets certificates that all members trust", () =>
+test("a host that is replaced in the middle of a CA rotation gets certificates that all members trust", () =>
   liveThroughOnHosts({
     replicas: 5,
     change: "another CA",

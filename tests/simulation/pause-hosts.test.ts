@@ -74,7 +74,7 @@ test("a host that has lost its files or its disk gets the old server certificate
   expectFiles(scenario, "a", "b", 2);
 });
 
-test("a server certificate that no host has comes only from a former tls.ca", async () => {
+test("a server certificate that no host has comes only from a previous tls.ca", async () => {
   const scenario = await after([{ ca: "a" }, PAUSED], 1);
   scenario.world.machines[0]!.deleteFolder(0);
   await expect(scenario.preview(PAUSED)).rejects.toThrow(/pauseCAChange.*no host has it/);
@@ -90,7 +90,7 @@ test("hosts join only if the old CA signs their names", async () => {
   expectFiles(scenario, "a", "b", 2);
 });
 
-test("the server certificate is renewed by a former tls.ca, or else its expiry is announced", async () => {
+test("the server certificate is renewed by a previous tls.ca, or else its expiry is announced", async () => {
   const scenario = await after([{ ca: "a" }, PAUSED], 1);
   const old = fileOf(scenario, "server");
   scenario.world.passTime(61);
@@ -109,7 +109,7 @@ test("peers and clients that share the server's certificate stay with the old CA
   expectFiles(scenario, "b", undefined, 1);
 });
 
-test("only a change of the CA without a pause warns that clients lose access", async () => {
+test("only a CA rotation without a pause warns that clients lose access", async () => {
   const scenario = await after([{ ca: "a" }]);
   expect((await scenario.preview({ ca: "b" })).lockouts[0].warning).toMatch(/lose access.*pauseCAChange/);
   for (const goal of [PAUSED, { ca: "a", serial: 2 }]) expect((await scenario.preview(goal)).lockouts).toBeUndefined();

@@ -81,7 +81,7 @@ test("an application that fails later stops the end of the pause, but no update 
   await expect(complete(story)).rejects.toThrow("is not ready");
 });
 
-test("an application can still start with its former Secret during the pause of another source", async () => {
+test("an application can still start with its previous Secret during the pause of another source", async () => {
   const { world } = await paused("an issuer to tls.ca");
   world.clients.hit("evict", 0);
   world.timeline.advance(60_000);

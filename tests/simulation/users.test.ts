@@ -81,7 +81,7 @@ test("a changed password is set, a changed permission replaced, and a user that 
   scenario.verify();
 });
 
-test("root gets a new password while the Secret also has the former one, also if the update restarts members", async () => {
+test("root gets a new password while the Secret also has the previous one, also if the update restarts members", async () => {
   const scenario = await settled();
   const spec = specWith({ enabled: true });
   await scenario.once(spec);

@@ -54,7 +54,7 @@ export async function connect(keeper: ProcessIdentity, settings: Settings): Prom
     "ip link set uplink up",
     // Without a route, the kernel refuses Service addresses before kube-proxy's rules apply.
     `ip route add ${fixed.serviceSubnet} dev uplink`,
-    // A pod that dials the address of a former pod gets no answer, instead of an error at once.
+    // A pod that dials the address of a previous pod gets no answer, instead of an error at once.
     `ip route add blackhole ${firstNode(settings).podSubnet}`,
     "echo 1 > /proc/sys/net/ipv4/ip_forward",
   ];

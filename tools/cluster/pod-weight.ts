@@ -10,7 +10,7 @@ const WEIGHTS: [file: string, usual: number][] = [
 const SESSIONS = 16;
 
 /**
- * By default all pods together get as much of a busy processor as one session (sched(7), autogroup). That is too little for the
+ * By default all pods together get as much of a busy CPU as one session (sched(7), autogroup). That is too little for the
  * members of several etcd clusters, which then miss heartbeats. The cgroup exists after the first pod.
  */
 export function weighPods(): void {

@@ -72,7 +72,7 @@ async function link(cluster: ProcessIdentity, { name, address, gateway, podSubne
     `ip address add ${address}/30 dev uplink`,
     "ip link set uplink up",
     `ip route add default via ${gateway}`,
-    // As on the first node, the address of a former pod gives no answer.
+    // As on the first node, the address of a previous pod gives no answer.
     `ip route add blackhole ${podSubnet}`,
     "echo 1 > /proc/sys/net/ipv4/ip_forward",
   ];

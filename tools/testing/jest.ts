@@ -42,7 +42,7 @@ export function jestOnNode({ esModules = true }: Pick<JestOptions, "esModules">)
 interface JestOptions {
   /** A command that runs another one, such as `unshare --net`. */
   within?: string[];
-  /** Other parts, which get the processor first. The output is then printed at the end. */
+  /** Other parts, which get the CPU first. The output is then printed at the end. */
   behind?: Promise<unknown> | undefined;
   /** Whether tests load an ES module, such as the Kubernetes client. Node then compiles all modules again for each test file. */
   esModules?: boolean;
@@ -81,7 +81,7 @@ export const allCores = "--maxWorkers=100%";
 
 export const SIMULATION_HANGS_MS = 1_800_000;
 
-/** Arguments with which Jest's default timeout counts processor time. A test that hangs ends after `hangsAfterMs`. */
+/** Arguments with which Jest's default timeout counts CPU time. A test that hangs ends after `hangsAfterMs`. */
 export function byProcessorTime(hangsAfterMs: number): string[] {
   return [allCores, "--env=./tests/processor-limit.js", `--testTimeout=${hangsAfterMs}`];
 }

@@ -5,8 +5,8 @@ export interface Suite {
   files?: string[];
   /** The projects of jest.config.js that it runs as a part of CI. */
   projects?: string[];
-  /** Whether it runs beside the suites after it, in the processor time that they leave. */
+  /** Whether it runs beside the suites after it, in the CPU time that they leave. */
   fillsWaits?: boolean;
-  /** `behind`: other suites, which get the processor first. */
+  /** `behind`: other suites, which get the CPU first. */
   run(files: string[], behind?: Promise<unknown>): Promise<Tally>;
 }

@@ -16,7 +16,7 @@ import { sum, type Tally } from "../tally.ts";
 import { testEnvironment } from "../test-environment.ts";
 import { ensureTools, pulumiTools } from "../tools.ts";
 import { endToEnd } from "./end-to-end.ts";
-import { check, filesAtOnce, jest, projects } from "./jest.ts";
+import { check, jest, projects } from "./jest.ts";
 import { adapters, hosts, programs, quickUnit, simulation, slowUnit } from "./projects.ts";
 import type { Suite } from "./suite.ts";
 
@@ -46,12 +46,13 @@ export const SUITES: Record<string, Suite> = {
   large: onKubernetes("large/*", { volumesOnDisk: true }),
   hosts,
   systemd: { run: () => onMachines("systemd", ["--runInBand", ...projects("systemd")]) },
+  // One file keeps two cores busy, so a second one beside it would save no time.
   "host-faults": {
     files: filesOf("hosts/faults/*"),
     run: (files) =>
       onMachines(
         "faults on hosts",
-        ["--config", "tests/hosts/faults/jest.config.js", ...files, filesAtOnce],
+        ["--config", "tests/hosts/faults/jest.config.js", ...files, "--runInBand"],
         ["etcd-3.6"],
       ),
   },
@@ -70,7 +71,7 @@ export const RECORDERS: Record<string, Suite> = {
 
 async function unit(): Promise<Tally> {
   const first = sum(await slowUnit.run([]), await programs.run([]));
-  // The adapters run one by one and mostly wait, so the other unit tests get what they leave of the processor.
+  // The adapters run one by one and mostly wait, so the other unit tests get what they leave of the CPU.
   const waiting = adapters.run([]);
   return sum(first, ...(await Promise.all([waiting, quickUnit.run([], waiting)])));
 }

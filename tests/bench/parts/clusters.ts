@@ -21,7 +21,7 @@ export async function fifty(lab: Lab): Promise<void> {
   const ten = await repeat(lab.settings.runs, () => stack.preview());
   stack.program = many(scenario, 50);
   await stack.up();
-  // Sampling takes processor time, so it has a preview of its own.
+  // Sampling takes CPU time, so it has a preview of its own.
   const peakMiB = await peakMemory(() => stack.preview());
   lab.record(fiftyRow(await repeat(lab.settings.runs, () => stack.preview()), ten, peakMiB));
   await lab.close(scenario);

@@ -21,7 +21,7 @@ const VARIANTS: Record<Variant, Args> = {
   ecdsa: { tls: { issuer: {}, certificates: ECDSA }, settings },
 };
 
-/** The members' processor time. */
+/** The members' CPU time. */
 export async function cost(lab: Lab, origin: string): Promise<void> {
   await lab.clear();
   const clusters = new Map<Variant, Scenario>();

@@ -33,7 +33,7 @@ async function fillTo(kube: Kube, count: number): Promise<void> {
   const { length } = await kube.list("v1", "Node");
   const added = Array.from({ length: count - length }, (_, index) => idleNode(length + index));
   await inBatches(added, (node) => kube.apply(node));
-  // Until the controller has given up on each node, its writes would take the processor from the previews.
+  // Until the controller has given up on each node, its writes would take the CPU from the previews.
   const isGivenUp = ({ metadata, spec }) =>
     !metadata.name.startsWith(PREFIX) || spec.taints.some(({ key }) => key === "node.kubernetes.io/unreachable");
   await eventually("the added nodes to count as unreachable", 15 * 60_000, async () => {

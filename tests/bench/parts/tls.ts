@@ -55,7 +55,7 @@ async function plainPassMs(lab: Lab): Promise<number> {
   return medianMs(samples);
 }
 
-/** Without clients, like its references: on a shared processor, their work would be measured as Pulumi's. */
+/** Without clients, like its references: on a shared CPU, their work would be measured as Pulumi's. */
 async function timed(stack: Stack, change: Change, roundTripMs: number): Promise<Timed> {
   const { scenario } = stack;
   stack.program = etcdProgram(clusterArgs(scenario, tlsOf(change.after)));

@@ -50,7 +50,7 @@ export async function buildDrivers(folder: string): Promise<Record<Language, str
   await run(...yielding(["javac", ...classes, file("Etcd.java"), file("Main.java")]));
   return {
     ...goAndNode,
-    // The optimizing compiler would take the processor from the members.
+    // The optimizing compiler would take the CPU from the members.
     Java: ["java", "-XX:TieredStopAtLevel=1", ...classes, "Main"],
     Python: ["env", `PYTHONPATH=${LIBRARIES}/python`, "python3", file("main.py")],
   };

@@ -17,7 +17,7 @@ export function withoutPatroni(): string | undefined {
   return ROOT ? undefined : "only `make test-e2e SUITE=applications` on the local cluster installs Patroni";
 }
 
-/** A pod with Patroni and PostgreSQL. The kubelet brings its certificates, because their timing decides a change of the CA. */
+/** A pod with Patroni and PostgreSQL. The kubelet brings its certificates, because their timing decides a CA rotation. */
 export class PatroniNode {
   constructor(
     private readonly cluster: Reachable,

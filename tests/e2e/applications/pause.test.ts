@@ -66,7 +66,7 @@ describeOnCluster("tls.pauseCAChange", () => {
     expect((await current().stack.exportState()).includes("PRIVATE KEY")).toBe(false);
   });
 
-  step("a rotation gets the server certificate from the former tls.ca", () => expectRotation("first"));
+  step("a rotation gets the server certificate from the previous tls.ca", () => expectRotation("first"));
 
   step("removing the key completes the change, and deletes the old CA", async () => {
     const { stack } = current();

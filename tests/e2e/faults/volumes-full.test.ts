@@ -1,5 +1,13 @@
-import { describeFault, describeOnCluster, eventually, type FaultRun, onScenario, type Scenario } from "../harness";
-import { OPERATIONS, prepareFor } from "../harness/cases/interrupted";
+import {
+  describeFault,
+  describeOnCluster,
+  eventually,
+  type FaultRun,
+  OVER_TLS,
+  onScenario,
+  type Scenario,
+} from "../harness";
+import { makeIssuer } from "../harness/certificates/issuers";
 import { loseVolume, replaceMember } from "../harness/faults/replace-member";
 import { restarting } from "../harness/faults/restarting";
 import { whileRestarting } from "../harness/program/moments";
@@ -15,9 +23,10 @@ const withShortTimeout = (edit: (each: Scenario) => Promise<void>) => async (eac
 };
 
 describeOnCluster("faults: members that lose their volumes", () => {
-  const { step, current } = onScenario({ name: "volumes", replicas: 3, issuerKind: "Issuer" }, (scenario) =>
-    prepareFor("issuer", scenario),
-  );
+  const { step, current } = onScenario({ name: "volumes", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
+    await makeIssuer(scenario.kube, scenario.namespace, "other-ca");
+    await scenario.addTls();
+  });
 
   /** Does what an operator must do before the next update. */
   async function replace(run: FaultRun, scheme: Scheme, member: string): Promise<void> {
@@ -29,8 +38,9 @@ describeOnCluster("faults: members that lose their volumes", () => {
   step("is created with TLS", () => create(current()));
 
   describeFault(GROUP, step, current, {
-    ...OPERATIONS.issuer,
-    edit: withShortTimeout(OPERATIONS.issuer.edit),
+    ...OVER_TLS,
+    during: "changing the issuer",
+    edit: withShortTimeout(({ stack }) => stack.set({ "etcd:tls.issuerRef.name": "other-ca" })),
     fault: "the member that restarts to trust both CAs loses its volume",
     happens: async (run) => {
       const former = (await run.scenario.pods()).map(({ uid }) => uid);

@@ -5,7 +5,6 @@ import { updateUnderLoad } from "../../e2e/harness/operations/recorded-update";
 import { Project } from "../../e2e/harness/program/project";
 import { PulumiStack } from "../../e2e/harness/program/pulumi";
 import { FaultyHosts } from "../../hosts/faults/harness/hosts";
-import { describeInterruptions } from "../../hosts/faults/harness/interrupted";
 import { describeHostFaults } from "../../hosts/faults/harness/suite";
 
 // Without this, an entry point that failed to refuse would go on to a real cluster.
@@ -39,7 +38,6 @@ test.each<[string, (options: object) => unknown]>([
   ["an update that must fail", (options) => stack.upRefused(options)],
   ["describeHostFaults", (options) => describeHostFaults([options])],
   ["the goal of a fault on hosts", (to) => describeHostFaults([{ to }])],
-  ["describeInterruptions on hosts", (options) => describeInterruptions(options)],
   ["an update of hosts", (options) => FaultyHosts.prototype.requestFor(options)],
 ])("%s refuses an unknown option", async (_, call) => {
   await expect(async () => call({ sais: [] })).rejects.toThrow('has no option "sais"');

@@ -84,7 +84,7 @@ export class Kubelet {
   }
 
   /**
-   * Whether a Secret has got another peer certificate and then the former one again, and the kubelet has brought the one in
+   * Whether a Secret has got another peer certificate and then the previous one again, and the kubelet has brought the one in
    * between only afterwards. Until then, the member showed what the Secret holds.
    */
   showsReverted(member: RaftMember): boolean {

@@ -61,7 +61,7 @@ export class Volumes {
 
   constructor(private readonly world: World) {}
 
-  /** The controller makes the claim with the first pod. It makes no pod while the former claim is being deleted. */
+  /** The controller makes the claim with the first pod. It makes no pod while the previous claim is being deleted. */
   claim(ordinal: number): boolean {
     if (!this.volumes.has(ordinal))
       this.volumes.set(ordinal, {

@@ -59,7 +59,7 @@ describe("in a project named shop", () => {
     expect(warnings()).toEqual([]);
   });
 
-  test("the project's own keys and secrets reach no component, but the program can still take the former", async () => {
+  test("the project's own keys and secrets reach no component, but the program can still take the previous", async () => {
     const own = { "shop:domain": "a.test", "shop:host": "a", "shop:dbPassword": "p", "shop:image": "web" };
     await configure({ ...own, "shop:namespace": "own-keys" }, ["shop:dbPassword", "shop:image"]);
     const config = readStackConfig({ ignore: ["image"] });

@@ -72,10 +72,10 @@ test("the status begins with the member and the progress, also while it waits, u
   update.progress("waiting for an application");
   update.begin({ step: { during: "replace", kind: "delete-volume", member: "db-2" } });
   expect(lines(true).slice(1)).toEqual([
-    "db-1 1/3, rolling restart 2: restarting",
-    "db-1 1/3, rolling restart 2: waiting for a pod",
-    "db-1 1/3 done, rolling restart 2: serving again",
-    "db-1 1/3 done, rolling restart 2: waiting for DNS",
+    "db-1 1/3, 2nd rolling restart: restarting",
+    "db-1 1/3, 2nd rolling restart: waiting for a pod",
+    "db-1 1/3 done, 2nd rolling restart: serving again",
+    "db-1 1/3 done, 2nd rolling restart: waiting for DNS",
     "waiting for an application",
     "db-2, replace: delete the volume of db-2",
   ]);

@@ -43,7 +43,7 @@ test("the config that synth starts from gets the same set", () => {
   expect(parsePreviousSpec({ defaults: 2, tls: application }, {}).spec).toEqual(specOf({ tls: application }));
 });
 
-test("explicit keys bring every former value back", () => {
+test("explicit keys bring every previous value back", () => {
   const former = specOf({
     service: { stableEndpoints: false },
     settings: { autoCompaction: { retention: 0 } },

@@ -11,7 +11,7 @@ export function describeOnCluster(name: string, body: () => void, lack?: () => s
   else describe.skip(`${name} [skipped: ${reason}]`, body);
 }
 
-/** Ends a step that hangs. Most steps run Pulumi, which yields the processor to everything else. */
+/** Ends a step that hangs. Most steps run Pulumi, which yields the CPU to everything else. */
 const STEP_MS = 300_000;
 
 /** Ends a step whose turn never comes. */

@@ -7,7 +7,7 @@ import { localCluster } from "./control-plane";
 const NAME = "etcd-e2e-clients";
 
 /**
- * Prefix for commands that must see the network as an application does. In a pod, a dial to a former address times out; on
+ * Prefix for commands that must see the network as an application does. In a pod, a dial to a previous address times out; on
  * the node, it fails at once. The pods of another cluster cannot be entered, so its own prefix applies.
  */
 export async function inPodNetwork(scenario: Scenario): Promise<string[]> {

@@ -144,18 +144,6 @@ export class Kube {
     await this.#request("PATCH", `${path}?fieldManager=somebody`, patch, "application/merge-patch+json");
   }
 
-  /** Evicts a pod as `kubectl drain` does; false if a PodDisruptionBudget forbids it now. */
-  async evict(pod: string, namespace: string): Promise<boolean> {
-    const body = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name: pod, namespace } };
-    try {
-      await this.#request("POST", `/api/v1/namespaces/${namespace}/pods/${pod}/eviction`, body);
-      return true;
-    } catch (error) {
-      if (error instanceof ApiError && error.status === 429) return false;
-      throw error;
-    }
-  }
-
   /** What the API server has at a path that names no object. */
   raw<T>(path: string): Promise<T> {
     return this.#request<T>("GET", path);

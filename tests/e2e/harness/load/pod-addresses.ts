@@ -8,7 +8,7 @@ interface PodStatus {
   conditions?: { type: string; status: string }[];
 }
 
-/** Writes where the pods are, for whoever must reach one particular member while DNS still has its former address. */
+/** Writes where the pods are, for whoever must reach one particular member while DNS still has its previous address. */
 export async function writePodAddresses({ kube, namespace }: Scenario, file: string): Promise<void> {
   const addresses: PodAddresses = {};
   for (const { metadata, status } of await kube.list("v1", "Pod", namespace)) {

@@ -31,10 +31,10 @@ process.once("SIGINT", () => process.exit(130));
 process.once("SIGTERM", () => process.exit(143));
 
 /**
- * A command that leaves the processor to the cluster and its clients. Elsewhere, Pulumi runs on another machine than they do. On
+ * A command that leaves the CPU to the cluster and its clients. Elsewhere, Pulumi runs on another machine than they do. On
  * a small machine it would take the time that they need, and writes would fail for no other reason.
  *
- * Linux divides the processor between sessions first, so the nice value of the session counts as well (sched(7), autogroup).
+ * Linux divides the CPU between sessions first, so the nice value of the session counts as well (sched(7), autogroup).
  */
 export function yielding(command: string[]): string[] {
   const script = '{ echo 10 > /proc/self/autogroup; } 2> /dev/null; exec nice -n 10 "$@"';

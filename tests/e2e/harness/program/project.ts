@@ -7,7 +7,6 @@ import { INSTALL_MS, pack } from "./archive";
 import { type CommandResult, runCommand, tail, yielding } from "./command";
 import { lockedVersion } from "./locked";
 import { PreviewCheck } from "./preview-check";
-import { installAsReadmeSays } from "./readme-install";
 import { type Reported, withStepLog } from "./step-log";
 import { withUnwrapped } from "./terminal-lines";
 
@@ -23,8 +22,6 @@ export interface ProjectOptions {
   packageManager: "npm" | "pnpm";
   /** Links to this repository and its packages instead of installing them, which saves a minute. Default: no. */
   linked?: boolean;
-  /** Installs from a git URL, with the README's commands and the newest npm. Default: from the archive. */
-  fromGit?: boolean;
   /** Versions of packages. Default: those of this repository. */
   versions?: Record<string, string>;
   env?: NodeJS.ProcessEnv;
@@ -36,7 +33,6 @@ const PROJECT_OPTIONS: Known<ProjectOptions> = {
   module: true,
   packageManager: true,
   linked: true,
-  fromGit: true,
   versions: true,
   env: true,
 };
@@ -56,7 +52,7 @@ export class Project {
     mkdirSync(join(folder, "state"));
     const state = { PULUMI_BACKEND_URL: `file://${folder}/state`, PULUMI_CONFIG_PASSPHRASE: "library" };
     const project = new Project(folder, { ...environment().variables, ...state, ...env });
-    const source = options.linked ? repository : options.fromGit ? undefined : await pack(folder, project.variables);
+    const source = options.linked ? repository : await pack(folder, project.variables);
     const wanted = packageOf(options, source);
     writeFileSync(join(folder, "package.json"), JSON.stringify(wanted));
     writeFileSync(
@@ -66,7 +62,6 @@ export class Project {
     writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(TYPESCRIPT));
     writeFileSync(join(folder, main), program);
     if (options.linked) project.#link(Object.keys(wanted.dependencies));
-    else if (options.fromGit) await installAsReadmeSays(folder, "npm@latest", ["git"]);
     else await project.#install(packageManager);
     return project;
   }
@@ -174,14 +169,14 @@ export class Project {
 }
 
 /** package.json with the versions of this repository, unless the options have others. */
-function packageOf({ main, module, versions }: ProjectOptions, source: string | undefined) {
+function packageOf({ main, module, versions }: ProjectOptions, source: string) {
   const shared = ["@pulumi/pulumi", "@pulumi/kubernetes", "typescript", "@types/node"];
   const dependencies = Object.fromEntries(shared.map((name) => [name, lockedVersion(name)]));
   return {
     name: "shop",
     main,
     ...(module && { type: "module" }),
-    dependencies: { ...dependencies, ...versions, ...(source && { "pulumi-etcd": `file:${source}` }) },
+    dependencies: { ...dependencies, ...versions, "pulumi-etcd": `file:${source}` },
   };
 }
 

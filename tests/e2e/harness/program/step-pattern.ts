@@ -18,5 +18,5 @@ export function restartFor(kind: Purpose["kind"], count?: number): StepPattern {
   return { during: "rolling-restart", purposes: [{ kind }], ...(count && { count }) };
 }
 
-/** The rolling restarts of a change of the CA. */
+/** The rolling restarts of a CA rotation. */
 export const CA_RESTARTS: StepPattern[] = [restartFor("trust-new-ca", 1), restartFor("drop-old-ca")];

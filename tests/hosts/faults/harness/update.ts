@@ -78,16 +78,6 @@ export class HostUpdate {
     return message.restarting!.member;
   }
 
-  /** The first complete step for which `isNew` holds; undefined if the update ends without one. */
-  async step(isNew: (step: string) => boolean): Promise<string | undefined> {
-    for (;;) {
-      const over = this.#over;
-      const found = this.done.find(isNew);
-      if (found !== undefined || over) return found;
-      await new Promise((resolve) => setTimeout(resolve, 10));
-    }
-  }
-
   async kill(): Promise<void> {
     this.#child.kill("SIGKILL");
     await this.#ended;

@@ -92,7 +92,7 @@ describeWithEtcd("users and roles in a real etcd", () => {
     expect((await etcd.accounts(address(root), DEADLINE_MS)).users.job).toEqual(["job"]);
   });
 
-  test("the former password of root counts until the new one is set", async () => {
+  test("the previous password of root counts until the new one is set", async () => {
     const strict = { name: "root", password: "another-one" };
     const renewed = { ...strict, formerPassword: root.password };
     expect(await etcd.authentication(address(renewed), DEADLINE_MS)).toEqual({ on: true });

@@ -8,7 +8,7 @@ const advised = (key: string, message: string) => new RegExp(`${key} to ([\\w./-
 
 /**
  * Updates until one succeeds, and sets what the messages advise. `revert`: the first update that is killed is followed by one
- * of the former config. Returns the config of the last update.
+ * of the previous config. Returns the config of the last update.
  */
 async function follow(scenario: HostsScenario, goal: HostGoal, faults: HostFault[], revert: boolean) {
   scenario.disturb(faults);

@@ -34,7 +34,7 @@ export interface HostGoal {
   serial?: number;
   /** `tls.pauseCAChange`. */
   pause?: boolean;
-  /** Name of a former `tls.ca`, which still signs a server certificate. */
+  /** Name of a previous `tls.ca`, which still signs a server certificate. */
   formerCa?: string;
   /** Whether peers and clients use the server's certificate. */
   shared?: boolean;
@@ -140,8 +140,7 @@ export class HostsScenario {
     const lost = raft.members.find(({ id, lost }) => lost && message.includes(`\`etcdctl member remove ${id}\``));
     if (lost && raft.hasQuorum()) raft.remove(lost.id);
     if (message.startsWith("etcd:rollout.replace") && message.includes("Leave it out until")) this.replace = undefined;
-    else if (/rollout\.replace/.test(message) && (learner || !message.includes("is skipped")))
-      this.nameLostMember();
+    else if (/rollout\.replace/.test(message) && (learner || !message.includes("is skipped"))) this.nameLostMember();
   }
 
   /** As the messages say. */

@@ -206,7 +206,7 @@ test("what Kubernetes would refuse is not written, but a walk may lead away from
   expect((await synth(bad, "--no-validate")).out).toContain("operator: exists");
 });
 
-describe("a wrong value in the former config", () => {
+describe("a wrong value in the previous config", () => {
   const walk = (from, to) =>
     synth("--walk", stackFile("from.yaml", { replicas: 3, ...from }), stackFile("to.yaml", { replicas: 3, ...to }));
 

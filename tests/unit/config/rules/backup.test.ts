@@ -19,7 +19,12 @@ test.each<[string, Record<string, unknown>, string, RegExp]>([
   ["nothing to keep", backup({ retention: { count: 0 } }), "retention.count", /must be 1 or more/],
   ["an age in days", backup({ retention: { age: "30d" } }), "retention.age", /Go duration/],
   ["a short age", backup({ retention: { age: "5m" } }), "retention.age", /at least 1h/],
-  ["two kinds of retention", backup({ retention: { age: "720h", count: 3 } }), "retention.age", /Remove one of the two/],
+  [
+    "two kinds of retention",
+    backup({ retention: { age: "720h", count: 3 } }),
+    "retention.age",
+    /Remove one of the two/,
+  ],
   ["the size of an existing volume", backup({ volume: { claim: "a", size: "1Gi" } }), "volume.size", /existing one: a/],
   ["the class of an existing volume", backup({ volume: { claim: "a", class: "b" } }), "volume.class", /existing one/],
   ["the volume of a member", backup({ volume: { claim: "data-etcd-0" } }), "volume.claim", /volume of a member/],
@@ -38,12 +43,7 @@ test.each<[string, Record<string, unknown>, string, RegExp]>([
     /without a path/,
   ],
   ["an endpoint without a scheme", backup({ s3: { bucket: "abc", endpoint: "minio:9000" } }), "s3.endpoint", /https:/],
-  [
-    "another file than a snapshot",
-    backup({ restore: { snapshot: "../a.db" } }),
-    "restore.snapshot",
-    /a snapshot name/,
-  ],
+  ["another file than a snapshot", backup({ restore: { snapshot: "../a.db" } }), "restore.snapshot", /a snapshot name/],
 ])("%s is refused", (_, raw, path, text) => {
   const found = problemsOf(raw);
   expect(found).toHaveLength(1);

@@ -55,7 +55,7 @@ describe("tls.clients", () => {
     expect(changeLines(from, to)).toEqual(['tls.clients: + "orders"']);
   });
 
-  test("its Secret must change with the source, because the former one still writes to it", () => {
+  test("its Secret must change with the source, because the previous one still writes to it", () => {
     const clients = [{ name: "orders", secretName: "orders" }];
     expect(() => classify(specOf({ issuer: {}, clients }), specOf({ ca: {}, clients }))).toThrow(
       /etcd:tls.clients\[orders\].secretName = "orders": must change together with the source/,

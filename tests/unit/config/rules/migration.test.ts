@@ -9,7 +9,11 @@ test("the old members stay by default", () => {
 });
 
 test.each([
-  ["its own StatefulSet", { name: "legacy" }, /etcd:migrate.statefulSet = "legacy".*must not be this cluster's own StatefulSet/],
+  [
+    "its own StatefulSet",
+    { name: "legacy" },
+    /etcd:migrate.statefulSet = "legacy".*must not be this cluster's own StatefulSet/,
+  ],
   ["a NetworkPolicy", { networkPolicy: {} }, /etcd:networkPolicy.*would cut off/],
   [
     "a restore",

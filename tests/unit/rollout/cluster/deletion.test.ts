@@ -47,8 +47,6 @@ describe("a workload that is being deleted", () => {
     const refused = scenario.faults.run<unknown>((ports) =>
       update(without(ports), { spec: again, owner: OWNER }, spec),
     );
-    await expect(refused).rejects.toThrow(
-      /StatefulSet data\/db is being deleted by somebody else.*finalizers/s,
-    );
+    await expect(refused).rejects.toThrow(/StatefulSet data\/db is being deleted by somebody else.*finalizers/s);
   });
 });

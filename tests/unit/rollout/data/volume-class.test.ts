@@ -33,7 +33,11 @@ test("a claim that is gone is missing only if the update has to make it", async 
 });
 
 test.each([
-  [{ size: "8Gi", className: "fast" }, claimOf("slow", "8Gi"), /8Gi of the StorageClass fast, .* changed it to 8Gi of slow$/],
+  [
+    { size: "8Gi", className: "fast" },
+    claimOf("slow", "8Gi"),
+    /8Gi of the StorageClass fast, .* changed it to 8Gi of slow$/,
+  ],
   [{ size: "8Gi" }, claimOf("slow", "1Gi"), /8Gi of the StorageClass slow, .* changed it to 1Gi of slow$/],
 ])("a claim that a webhook changes ends the update: %j", async (wanted, made, text) => {
   const workload = (await Scenario.settled(plainSpec())).world.workload.live();

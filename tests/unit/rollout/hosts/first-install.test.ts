@@ -101,7 +101,7 @@ test("a corrected data folder must not have the files of others", () => {
   expect(foreignFileProblems("db-0", state, specOf().hosts, false)).toMatchObject([{ path: "etcd:dataDir" }]);
 });
 
-test("the printed command removes the former unit and files, and keeps the data", async () => {
+test("the printed command removes the previous unit and files, and keeps the data", async () => {
   const root = mkdtempSync(`${tmpdir()}/first-install-`);
   try {
     for (const folder of ["bin", "units", "conf/pulumi-etcd", "conf/tls", "data/member/wal"])

@@ -38,7 +38,9 @@ describe("a stack that knows its cluster", () => {
   test("does not take for its own what install scripts have founded", async () => {
     const facts = factsOf(SCRIPTED, SCRIPTED, SCRIPTED);
     const message = await refusal(facts);
-    expect(message).toMatch(/install scripts have reinstalled all hosts.*continue with the data that the hosts have now/);
+    expect(message).toMatch(
+      /install scripts have reinstalled all hosts.*continue with the data that the hosts have now/,
+    );
     expect(await presence(facts, { discardData: advised(message) })).toMatchObject({ start: "continue" });
   });
 

@@ -62,7 +62,9 @@ test("a CA with the subject of the server certificate is named as the cause, and
 test("so it is for a Secret", async () => {
   const scenario = new Scenario(spec);
   give(scenario, Authority.root("db"), { keyUsage: "digitalSignature" });
-  await expect(preview(scenario)).rejects.toThrow(/tls.secrets.server.*same subject as its CA.*common name that differs/s);
+  await expect(preview(scenario)).rejects.toThrow(
+    /tls.secrets.server.*same subject as its CA.*common name that differs/s,
+  );
 });
 
 test("a missing root is a warning until the change is done, or the root is added", async () => {

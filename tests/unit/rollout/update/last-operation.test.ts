@@ -1,7 +1,7 @@
 import "../../../simulation/world/quick";
 import { Scenario, tlsSpec } from "../../../simulation/world";
 
-test("the last operation has both halves of a change of the CA, and nothing of the update before", async () => {
+test("the last operation has both halves of a CA rotation, and nothing of the update before", async () => {
   const scenario = await Scenario.settled(tlsSpec());
   const tls = { issuerRef: { name: "ca-b", kind: "Issuer" } };
   const { planned } = await scenario.once(tlsSpec(3, { tls }));

@@ -39,7 +39,7 @@ test("a rolling restart waits for few round trips between two members", async ()
   expect({ second, leader }).toEqual({ second: 6, leader: 8 });
 });
 
-test("apart from its waits, a change of the CA and its preview take few round trips", async () => {
+test("apart from its waits, a CA rotation and its preview take few round trips", async () => {
   const events = await course(tlsSpec(), tlsSpec(3, { tls: { issuerRef: { name: "ca-b", kind: "Issuer" } } }));
   const count = (kind) => events.filter((event) => event === kind).length;
   expect(count("evict")).toBe(6);

@@ -15,7 +15,7 @@ test("the problems of a new host are told as those of its entry, not of a replac
   expect(old).toMatch(/^etcd:hosts\[db-2\]: requires etcd .*Leave it out, and raise etcd:version first/);
 });
 
-test("a member that has moved is stale, and is looked for on its former machine", async () => {
+test("a member that has moved is stale, and is looked for on its previous machine", async () => {
   const previousPod = async ({ name }) => ({ name: `${name}@former` });
   const slot = new HostSlot(clusterOf(specOf(), { hosts: { previousPod } }), { token: "db-1" });
   expect(await slot.isStale({ peerUrls: ["http://10.9.9.9:2380"] })).toBe(true);

@@ -31,7 +31,7 @@ test.each<[string, EtcdSpec, EtcdSpec, string]>([
   scenario.verify();
 });
 
-test("signs in with the former password of root as long as etcd has that one", async () => {
+test("signs in with the previous password of root as long as etcd has that one", async () => {
   const base64 = (text: string) => Buffer.from(text).toString("base64");
   const auth = { secretName: "etcd-root", enabled: true };
   const scenario = await Scenario.settled(tlsSpec(3));

@@ -68,7 +68,7 @@ export type TlsVersion = "TLS1.2" | "TLS1.3";
 
 /** How members serve clients while TLS is on. */
 export interface ClientTlsSpec {
-  /** Whether clients need a certificate. With `none`, any client can connect. */
+  /** Whether clients need a certificate. With `verify` it names no user, and with `none` any client can connect. */
   auth: "required" | "verify" | "none";
   /** Whether port 2379 serves plaintext in addition to TLS. While true, the client port stays at the `bridge` stage. */
   alsoPlaintext: boolean;

@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 /** The arguments of `EtcdHosts`, except for the certificates that the program supplies. */
 export interface EtcdHostsKeys {
-  /** Selects a set of defaults that later releases never change. Keys that you set take precedence. We recommend `2`. It keeps an hour of history and turns `protect` on. With `tls.ca`, it also accepts only members on the peer port. Setting it on a running cluster triggers a rolling restart. Default: 1. */
+  /** Selects a set of defaults that later releases never change. Keys that you set take precedence. We recommend `2`. It keeps an hour of history, turns `protect` on, and gives `tls.clients` keys in PKCS#8. With `tls.ca`, it also accepts only members on the peer port. Setting it on a running cluster triggers a rolling restart. Default: 1. */
   defaults?: number | undefined;
   /** Name of the cluster. It must be a DNS label of at most 52 characters, and cannot be changed after creation. Default: `"etcd"`. */
   name?: string | undefined;

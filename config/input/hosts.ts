@@ -232,7 +232,7 @@ const backup = section({
 /** The keys of `EtcdHosts`, except for the certificates that the program supplies. */
 export const hostsConfig = z.strictObject({
   defaults: defaultsKey(
-    "It keeps an hour of history and turns `protect` on. With `tls.ca`, it also accepts only members on the peer port.",
+    "It keeps an hour of history, turns `protect` on, and gives `tls.clients` keys in PKCS#8. With `tls.ca`, it also accepts only members on the peer port.",
   ),
   name: name.describe(
     "Name of the cluster. It must be a DNS label of at most 52 characters, and cannot be changed after creation.",

@@ -56,7 +56,7 @@ function blamesByMajority(spec: EtcdSpec, version: string): boolean {
 /** Explains what happened, and how to recover without losing the good copies. */
 export function corruptionText({ members, blamed, damaged }: Corruption): string {
   const names = members.filter(({ id }) => blamed.includes(id)).map(({ name }) => name);
-  const raised = `alarm ${CORRUPT} is raised${names.length > 0 ? ` for ${names.join(", ")}` : ""}, so all members refuse clients`;
+  const raised = `the ${CORRUPT} alarm is raised${names.length > 0 ? ` for ${names.join(", ")}` : ""}, so all members refuse clients`;
   if (names.length === 0 && !blamed.includes("0"))
     return `${raised}. The damaged member has left: run \`etcdctl alarm disarm\``;
   if (members.length === 1) return `${raised}. No other member has the data: restore a snapshot`;

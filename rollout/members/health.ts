@@ -92,7 +92,7 @@ const ALARMS: Record<string, string> = {
 };
 
 function raised(alarm: string): string {
-  return `alarm ${alarm} is raised${ALARMS[alarm] ?? ""}`;
+  return `the ${alarm} alarm is raised${ALARMS[alarm] ?? ""}`;
 }
 
 function unhealthy(reasons: string[]): ClusterHealth {

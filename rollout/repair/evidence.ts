@@ -91,7 +91,7 @@ function podSigns(
   const { version: wanted } = observation.cluster.spec;
   return [
     // NOSPACE does not put the data in doubt, and nobody can clear it while members reject each other.
-    ...(found.alarm && found.alarm !== NO_SPACE ? [`alarm ${found.alarm} is raised`] : []),
+    ...(found.alarm && found.alarm !== NO_SPACE ? [`the ${found.alarm} alarm is raised`] : []),
     // A version change queries the members' versions before every restart, but right now they accept no client.
     ...(found.version !== undefined &&
     Math.abs(minorsBetween(minorOf(found.version), minorOf(wanted))) > (prepared ? 1 : 0)

@@ -71,7 +71,7 @@ describeOnCluster("the databases of three members are defragmented", () => {
       expect(await overwrite(scenario, 60)).toBe(true);
       await stack.set({ "etcd:rollout.restart": "full" });
       const refused = await stack.previewRefused();
-      expect(refused).toContain("alarm NOSPACE is raised");
+      expect(refused).toContain("the NOSPACE alarm is raised");
       expect(refused).toContain("Set etcd:maintenance.defragment to a new value");
       await stack.unset("etcd:rollout.restart");
       await stack.set({ "etcd:maintenance.defragment": "second" });

@@ -17,7 +17,7 @@ describe.each([
       world.onStep = onStep;
       world.databases.write(3000);
     };
-    expect(await scenario.attempts(change, 1)).toEqual([expect.stringContaining("alarm NOSPACE is raised")]);
+    expect(await scenario.attempts(change, 1)).toEqual([expect.stringContaining("the NOSPACE alarm is raised")]);
     expect(await scenario.attempts({ ...change, ...edit }, 1)).toEqual(["succeeded"]);
     await scenario.checkQuiet({ ...change, ...edit });
     scenario.verify();

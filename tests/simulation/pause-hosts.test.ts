@@ -51,14 +51,17 @@ test.each<[string, HostGoal[], HostGoal, HostGoal | undefined]>([
 ])(
   "%s, killed at every step",
   (_, before, goal, back) =>
-    killEverywhere(async (kill) => {
-      const scenario = await after([{ ca: "a" }, ...before]);
-      scenario.disturb([kill]);
-      const reached = await scenario.until(goal, back);
-      await scenario.checkQuiet(reached);
-      expectFiles(scenario, reached.pause ? "a" : reached.ca!, reached.ca, reached.pause ? 2 : 1);
-      return scenario;
-    }, QUICK_STRIDE ** 2),
+    killEverywhere(
+      async (kill) => {
+        const scenario = await after([{ ca: "a" }, ...before]);
+        scenario.disturb([kill]);
+        const reached = await scenario.until(goal, back);
+        await scenario.checkQuiet(reached);
+        expectFiles(scenario, reached.pause ? "a" : reached.ca!, reached.ca, reached.pause ? 2 : 1);
+        return scenario;
+      },
+      QUICK_STRIDE === 1 ? 1 : 9,
+    ),
   600_000,
 );
 

@@ -30,10 +30,11 @@ const excluding = (...paths: string[]): string[] => [".", ...paths.map((path) =>
 
 const PRODUCT = excluding("docs", "tests", "tools/testing", "*.md");
 
-/** The fixtures of the unit tests are left out, because a release runs those tests every time. */
+/** Leaves out what a release does not run, and the fixtures of the unit tests, which it runs every time. */
 const ALL_BUT_TYPESCRIPT_OF_TESTS = excluding(
   ...["docs", "*.md", "tests/*.ts"],
   ...["tests/unit", "tests/bench", "tests/mutation", "tools/testing/release-report.ts"],
+  ...["tools/testing/ci.ts", "tools/testing/halves.ts"],
 );
 
 /** The test files of the suites that do not run file by file. */

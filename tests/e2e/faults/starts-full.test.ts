@@ -58,14 +58,14 @@ describeOnCluster("faults: members that cannot start or serve", () => {
       const { stack } = run.scenario;
       await raiseNoSpace(run.scenario);
       const refused = await stack.previewRefused();
-      expect(refused).toContain("alarm NOSPACE is raised");
+      expect(refused).toContain("the NOSPACE alarm is raised");
       expect(refused).toContain("Set etcd:maintenance.defragment to a new value");
       await disarm(run.scenario);
       const update = run.start();
       await update.said(inRollingRestart(1, "restart"));
       await raiseNoSpace(run.scenario);
       const printed = await update.fail();
-      expect(printed).toContain("alarm NOSPACE is raised");
+      expect(printed).toContain("the NOSPACE alarm is raised");
       await disarm(run.scenario);
       await stack.set({ "etcd:rollout.stepTimeout": "2m" });
     },

@@ -6,8 +6,8 @@ export interface Kill {
   choice: number;
 }
 
-/** For long operations: `make simulate` kills around every change, and other runs around every third. */
-export const QUICK_STRIDE = process.env.ROLLOUT_SCHEDULES ? 1 : 3;
+/** For long operations: `make simulate` kills around every change, a release around every third, and CI around every seventh. */
+export const QUICK_STRIDE = process.env.ROLLOUT_SCHEDULES ? 1 : process.env.PULUMI_ETCD_E2E_FULL ? 3 : 7;
 
 /**
  * Kills the engine around its first change, its second, and so on until it ends before the kill comes. Returns the number of

@@ -11,7 +11,7 @@ const NO_MESSAGES =
 
 /** A program followed by one of these words is the subject of a sentence, and a plain `pulumi up` is a name. */
 const PROSE =
-  "(?:and|or|with|next|knows|spells|settings|is|has|does)\\b|(?:up|destroy|preview|refresh)\\b(?! -)|stack output --json \\|";
+  "(?:and|or|with|next|knows|spells|settings|remote|options|supports|is|has|does)\\b|(?:up|destroy|preview|refresh)\\b(?! -)|stack output --json \\|";
 const START = `(?<![\\w./-])(?:${PROGRAMS}) (?!${PROSE})`;
 const DELIMITED = new RegExp(`\`((?:${PROGRAMS}) [^\`]*)\`|\\((${START}[^()]*)\\)`, "g");
 

@@ -180,7 +180,7 @@ export class Stack {
     if (!this.isHealthy) this.fail("members are not ready");
     for (const name of recoveryClaimNames(spec)) if (world.volumes.object(name)) this.fail(`the claim ${name} is left`);
     if (world.jobs.get(restoreJobName(spec))) this.fail("the Job of a restore is left");
-    for (const alarm of world.databases.alarms) this.fail(`the alarm ${alarm} is raised`);
+    for (const alarm of world.databases.alarms) this.fail(`the ${alarm} alarm is raised`);
     this.verify();
   }
 

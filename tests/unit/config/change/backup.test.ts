@@ -16,7 +16,12 @@ test.each([
 });
 
 test.each([
-  ["a smaller volume", { size: "8Gi" }, { size: "4096Mi" }, /etcd:backup\.volume\.size = "4096Mi": .* was 8Gi/],
+  [
+    "a smaller volume",
+    { size: "8Gi" },
+    { size: "4096Mi" },
+    /etcd:backup\.volume\.size = "4096Mi": .* current size, 8Gi/,
+  ],
   ["another class", { class: "slow" }, { class: "fast" }, /etcd:backup\.volume\.class = "fast": .*back to "slow"/],
   ["no class", {}, { class: "fast" }, /etcd:backup\.volume\.class = "fast": .*Remove it, or/],
 ] as const)("%s is refused", (_, old, next, text) => {

@@ -23,7 +23,7 @@ describe("settings of the Services", () => {
       "loadBalancerSourceRanges[0]",
       /CIDR/,
     ],
-    ["one family twice", { ipFamilies: ["IPv6", "IPv6"] }, "ipFamilies", /once/],
+    ["one family twice", { ipFamilies: ["IPv6", "IPv6"] }, "ipFamilies", /must not repeat/],
     [
       "two families on one stack",
       { ipFamilyPolicy: "SingleStack", ipFamilies: ["IPv4", "IPv6"] },

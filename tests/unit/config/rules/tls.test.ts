@@ -55,7 +55,7 @@ describe("refusals of TLS settings", () => {
     ],
     ["IP", certificate({ ipAddresses: ["10.0.0.256"] }), "etcd:tls.certificates[0].ipAddresses[0]", /IP address/],
     ["URI", certificate({ uris: ["example.org"] }), "etcd:tls.certificates[0].uris[0]", /absolute URI/],
-    ["e-mail", certificate({ emailAddresses: ["me"] }), "etcd:tls.certificates[0].emailAddresses[0]", /e-mail/],
+    ["e-mail", certificate({ emailAddresses: ["me"] }), "etcd:tls.certificates[0].emailAddresses[0]", /email address/],
     ["usage", certificate({ usages: ["serverAuth"] }), "etcd:tls.certificates[0].usages[0]", /`server auth`/],
     [
       "RSA size",

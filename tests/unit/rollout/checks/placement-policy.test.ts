@@ -92,7 +92,13 @@ test.each([
   ["a new cluster with several domains", undefined, "", under("each-zone"), "several domains"],
   ["a new cluster with computed domains", undefined, "", under("computed"), "several domains"],
   ["a restart out of an overfull domain", under("each-zone"), "aaa", under("each-zone", restart), "several domains"],
-  ["more members than places", under("three-in-a"), "aaa", under("three-in-a", { replicas: 5 }), "room for 3 of the 5"],
+  [
+    "more members than places",
+    under("three-in-a"),
+    "aaa",
+    under("three-in-a", { replicas: 5 }),
+    "allows only 3 of the 5",
+  ],
   ["a restore whose Jobs may run anywhere", under("zone-a"), "aaa", under("zone-a", restore), "first volume"],
 ])("%s is refused", (_, from, zones, to, says) =>
   expect(warnings(from, zones, to)).rejects.toThrow(new RegExp(`^etcd:workload.podPlacementPolicy = ".*${says}`)),

@@ -151,10 +151,10 @@ test("the gate is open if a late voter has caught up at the second question", as
 });
 
 test.each([
-  ["NOSPACE", /^alarm NOSPACE is raised \(writes are rejected.*etcd:maintenance\.defragment frees space.*\)$/],
+  ["NOSPACE", /^the NOSPACE alarm is raised \(writes are rejected.*etcd:maintenance\.defragment frees space.*\)$/],
   [
     "CORRUPT",
-    /^alarm CORRUPT is raised \(the data of a member differs.*`etcdctl alarm disarm`, then replace that member\)$/,
+    /^the CORRUPT alarm is raised \(the data of a member differs.*`etcdctl alarm disarm`, then replace that member\)$/,
   ],
   // An alarm that a later release of etcd may have.
   ["3", /^alarm 3 is raised$/],
@@ -173,7 +173,7 @@ test("an alarm that several members report is named once, without a member ID", 
     answering("db-0", () => statusErrors(errors))(answering("db-1", () => statusErrors(errors))(ports));
   const { isHealthy, reasons } = await gate(() => {}, { ports: both });
   expect(isHealthy).toBe(false);
-  expect(reasons).toEqual([expect.stringMatching(/^alarm NOSPACE is raised \(/)]);
+  expect(reasons).toEqual([expect.stringMatching(/^the NOSPACE alarm is raised \(/)]);
 });
 
 test("the gate is shut by a cluster without quorum, with etcd's own error", async () => {

@@ -85,7 +85,7 @@ describe("a repair is refused with the reason", () => {
       { pod: LOST, both: true },
       "db-1: cannot fetch cluster info from peer urls; its data is gone",
     ],
-    ["if an alarm is raised", { publicStatus: { ...up, alarm: "CORRUPT" } }, "alarm CORRUPT is raised"],
+    ["if an alarm is raised", { publicStatus: { ...up, alarm: "CORRUPT" } }, "the CORRUPT alarm is raised"],
     [
       "if a member runs another release",
       { publicStatus: { ...up, version: "3.5.30" } },

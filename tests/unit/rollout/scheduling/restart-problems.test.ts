@@ -88,7 +88,7 @@ describe("nodes", () => {
     [
       "a pod of another namespace in the way",
       { others: neighbour, volume: at(HOST, "a"), next: needing("3Gi") },
-      /room for 2.0 GiB/,
+      /has 2.0 GiB of memory available/,
     ],
     [
       "room for one larger member, but not for all",

@@ -15,7 +15,7 @@ const down: Wrap = ({ kube }) => ({
 });
 
 test.each([
-  ["the alarm NOSPACE is raised", full],
+  ["the NOSPACE alarm is raised", full],
   ["the cluster has no quorum", down],
 ])("the plan says that clients cannot write while %s", async (cause, fault) => {
   const scenario = await Scenario.settled(plainSpec());

@@ -67,14 +67,14 @@ test("keepRevisions decides how much history is kept, and alone does nothing", a
   expect(scenario.world.databases.revision - scenario.world.databases.compacted).toBe(7n);
 });
 
-describe("while the alarm NOSPACE is raised", () => {
+describe("while the NOSPACE alarm is raised", () => {
   const restart = { rollout: { stepTimeout: "2m", restart: "1" } };
 
   test("an update that restarts members is refused, and names the key that frees space", async () => {
     const scenario = await filled(3000);
     const refused = scenario.once(plainSpec(3, restart));
     await expect(refused).rejects.toThrow(
-      /alarm NOSPACE is raised.*Set etcd:maintenance\.defragment to a new value, or raise etcd:settings\.quota/,
+      /the NOSPACE alarm is raised.*Set etcd:maintenance\.defragment to a new value, or raise etcd:settings\.quota/,
     );
   });
 

@@ -1,8 +1,10 @@
-import { describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenario } from "./harness";
-import { isRelease } from "./harness/cases/suite";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describeChange, describeCreation, describeOnCluster, isRelease, OVER_TLS, onScenario } from "./harness";
 import { caOf, issuerSettings } from "./harness/certificates/issuers";
 import { behindDnsCache } from "./harness/cluster/dns-cache";
 import { CA_RESTARTS } from "./harness/program/step-pattern";
+import { documentLog, documentTimeline } from "./harness/reports/logs";
 import { documentPreview } from "./harness/reports/previews";
 
 // The main job, as a user has it on the first day: the packed package, and whatever npm resolves today.
@@ -52,6 +54,15 @@ describeOnCluster("three members", () => {
     says: ["port 2380 admits only members", "can read and change the data"],
   });
 
+  if (process.env.UPDATE_DOCS) {
+    step("the log and the timeline of that CA rotation are recorded", async () => {
+      const printed = readFileSync(join(current().folder, "issuer/up.txt"), "utf8");
+      expect(printed).toContain("Finished in");
+      documentLog(current(), "update.txt", "A CA rotation", printed);
+      await documentTimeline(current());
+    });
+  }
+
   describeChange("rotation", step, current, {
     ...OVER_TLS,
     name: "rotate",
@@ -61,6 +72,18 @@ describeOnCluster("three members", () => {
     renewed: ["server", "peer", "client"],
     // The same token again does nothing: the next preview must be empty.
   });
+
+  if (process.env.UPDATE_DOCS)
+    step("the log of an update that is rolled back is recorded", async () => {
+      const { stack } = current();
+      const config = stack.saveConfig();
+      await stack.set({ "etcd:image": "localhost/etcd-typo:v3.7.5" });
+      const printed = await stack.upRefused();
+      expect(printed).toContain("and all members serve");
+      documentLog(current(), "failed-update.txt", "A change to an image that does not exist", printed);
+      stack.restoreConfig(config);
+      await stack.up({ skipPreview: true });
+    });
 
   // Only the preview: reissue-specs-full.test.ts carries such a change out.
   if (process.env.UPDATE_DOCS)

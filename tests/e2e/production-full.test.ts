@@ -16,7 +16,10 @@ const GATEWAY = { name: "gateway", password: "3f9c1e7a5b2d8c4f6e0a9b1d" };
 describeOnCluster("the production stack, with gRPC and HTTP clients", describeProduction, withoutRclone);
 
 function describeProduction() {
-  const { step, current } = onScenario({ name: "production", replicas: 5, issuerKind: "Issuer" }, prepare);
+  const { step, current } = onScenario(
+    { name: "production", replicas: 5, issuerKind: "Issuer", idleUpdates: true },
+    prepare,
+  );
   const objects = (generation) => ["Secret etcd-root", ...ownIssuerObjects(generation, "orders", GATEWAY.name)];
   const ordersRevision = async () =>
     (await current().kube.get("apps/v1", "Deployment", "orders", current().namespace)).metadata.generation;

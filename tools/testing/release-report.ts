@@ -45,6 +45,7 @@ const suites = Object.entries(SUITES).map(([name, { files }]) => ({
 }));
 const all = suites.flatMap(({ files }) => files);
 const failures = all.flatMap(failureRows);
+const hours = all.reduce((sum, runs) => sum + runs.at(-1)!.seconds, 0) / 3600;
 const FAILURES_HEAD = ["| file or suite | run | commit | failed tests | reason |", "| --- | --- | --- | ---: | --- |"];
 
 writeFileSync(
@@ -63,6 +64,8 @@ they include waiting for the CPU. [The data](release.jsonl) has a line for each 
 | suite | result | passed tests | minutes | commit | date |
 | --- | --- | ---: | ---: | --- | --- |
 ${suites.map(({ name, files, count }) => suiteRow(name, files, count)).join("\n")}
+
+Together, these runs took ${hours.toFixed(1)} hours. The goal is at most 10.
 
 ## Failed runs
 

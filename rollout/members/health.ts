@@ -92,7 +92,7 @@ const ALARMS: Record<string, string> = {
 };
 
 function raised(alarm: string): string {
-  return `the ${alarm} alarm is raised${ALARMS[alarm] ?? ""}`;
+  return alarm in ALARMS ? `the ${alarm} alarm is raised${ALARMS[alarm]}` : `alarm ${alarm} is raised`;
 }
 
 function unhealthy(reasons: string[]): ClusterHealth {

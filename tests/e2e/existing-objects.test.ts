@@ -102,7 +102,7 @@ describeOnCluster("objects that others change, or that the state lacks", () => {
     const { kube, namespace, stack } = current();
     await kubectl(current(), "create", "service", "clusterip", CLUSTER, "--tcp=80");
     expect(await stack.previewRefused()).toContain(
-      `ETCD_NAME_IN_USE: etcd:name = "etcd": Service ${namespace}/etcd exists`,
+      `ETCD_NAME_IN_USE: etcd:name = "etcd": Service ${namespace}/etcd already exists`,
     );
     await kube.delete("v1", "Service", CLUSTER, namespace);
   });

@@ -48,7 +48,10 @@ function destroy({ world, state }) {
 test.each([
   ["image", /^db-0, db-1, db-2 cannot start: the image .* cannot be pulled .*\nCorrect etcd:image/],
   ["node", /^db-0, db-1, db-2 cannot start: no node can run the pod .*\n.*etcd:resources.requests or etcd:pod/],
-  ["class", /^PersistentVolumeClaim data-db-0, .* get no volume: etcd:storage.class = "absent".*exist: standard/],
+  [
+    "class",
+    /^PersistentVolumeClaim data-db-0, .* get no volume: etcd:storage.class = "absent".*existing one: standard/,
+  ],
   ["domain", /^db-0, db-1, db-2 are running, but cannot reach each other .*corp.invalid\nSet etcd:clusterDomain/],
 ])("a creation with a wrong %s names the key, and the corrected config creates the cluster", async (name, message) => {
   const scenario = await failed(config(ALL[name]));
@@ -64,7 +67,7 @@ test("the first preview names a StorageClass that does not exist, and those that
   const scenario = new Scenario(config());
   const { preview } = await scenario.once(config({ storage: { class: "gp2" } }));
   expect(preview.warnings.join(" ").replace(/\s+/g, " ")).toMatch(
-    /etcd:storage.class = "gp2": there is no such StorageClass.* exist: standard \(the default\)/,
+    /etcd:storage.class = "gp2": there is no such StorageClass.* existing one: standard \(the default\)/,
   );
 });
 
@@ -72,7 +75,7 @@ test("the first preview says that Kubernetes has no default StorageClass", async
   const scenario = new Scenario(config());
   scenario.world.founding.classes = () => [{ metadata: { name: "gp2" } }];
   const { preview } = await scenario.once(config());
-  expect(preview.warnings.join(" ").replace(/\s+/g, " ")).toMatch(/storage.class: is not set.* exist: gp2$/);
+  expect(preview.warnings.join(" ").replace(/\s+/g, " ")).toMatch(/storage.class: is not set.* existing one: gp2$/);
 });
 
 test("the first preview names the StorageClass for snapshots also if the members have volumes without one", async () => {

@@ -100,7 +100,7 @@ test.each([
   const raised = alarm(memberIds(scenario)[1]!);
   const { warnings } = await upWith(scenario, to, raised, preview);
   const error = await upWith(scenario, to, raised).catch((caught) => caught);
-  expect(warnings).toContainEqual(expect.stringMatching(/CORRUPT is raised for db-1.*#etcd_data_corrupt/));
+  expect(warnings).toContainEqual(expect.stringMatching(/CORRUPT alarm is raised for db-1.*#etcd_data_corrupt/));
   expect(codeOf(error)).toBe("ETCD_DATA_CORRUPT");
 });
 

@@ -17,7 +17,7 @@ const RULES: [RegExp, string][] = [
     "",
   ],
   [/(?:, or |, )kubernetes:(?:kubeconfig and kubernetes:)?context(?: of the stack)?/g, ""],
-  [/the output caBundle/g, "ca.crt of the ConfigMap in trustBundleName"],
+  [/the caBundle output/g, "ca.crt of the ConfigMap in trustBundleName"],
   [/the stack's state/g, "the lock file"],
   [/Pulumi would/g, "the update would"],
 ];

@@ -8,7 +8,7 @@ import type { HandedLeaf } from "./tls";
 const KEY = "etcd:tls.pauseCAChange";
 
 /** For a preview that ends before it compares the CAs. */
-export const PAUSE_IS_SET = `${KEY} is set: members keep trusting their current CAs, and serve no certificate from a new CA. When every client has loaded the output caBundle and its new certificate, remove the key`;
+export const PAUSE_IS_SET = `${KEY} is set: members keep trusting their current CAs, and serve no certificate from a new CA. When every client has loaded the caBundle output and its new certificate, remove the key`;
 
 interface Held {
   request: HostsRequest;

@@ -18,7 +18,7 @@ async function filled(spec: EtcdSpec, mebibytes: number, liveQuota = 2048): Prom
 
 describe("a quota that is too small for the data is refused", () => {
   test.each([
-    ["below it", quota("32Mi"), /etcd:settings.quota = "32Mi": .* has 100 MiB .* Set it to 200Mi/],
+    ["below it", quota("32Mi"), /etcd:settings.quota = "32Mi": .* is 100 MiB .* Set it to 200Mi/],
     ["near it", quota("105Mi"), /etcd:settings.quota = "105Mi"/],
     ["as a flag", { extraArgs: { "quota-backend-bytes": 32 * MIB } }, /extraArgs.quota-backend-bytes.* 209715200/],
   ])("%s", async (_, config, message) => {

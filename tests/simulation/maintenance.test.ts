@@ -1,6 +1,7 @@
 import "./world/quick";
 import fc from "fast-check";
 import { durations, killEverywhere, type MaintenanceSchedule, maintain, maintenanceSchedule } from "./world";
+import { searchParameters } from "./world/search";
 
 const numRuns = 5;
 
@@ -42,10 +43,7 @@ describe("killed at every step", () => {
   );
 });
 
-/** `make simulate` searches longer. */
-const SCHEDULES = Number(process.env.ROLLOUT_SCHEDULES ?? 100);
-
 test("whatever goes wrong, every member is defragmented, and no other one is away meanwhile", async () => {
   const property = fc.asyncProperty(maintenanceSchedule, async (drawn) => (await maintain(drawn)).verify());
-  await fc.assert(property, { numRuns: SCHEDULES });
+  await fc.assert(property, searchParameters(100));
 }, 3_600_000);

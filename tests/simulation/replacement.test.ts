@@ -2,6 +2,7 @@ import "./world/quick";
 import fc from "fast-check";
 import { killEverywhere, type ReplacementSchedule, replaceMember, replacementSchedule } from "./world";
 import { QUICK_STRIDE } from "./world/killed";
+import { searchParameters } from "./world/search";
 
 const BASE: ReplacementSchedule = { replicas: 3, specs: "tls", ordinal: 1, lost: true, faults: [], durations: [20] };
 
@@ -39,10 +40,7 @@ describe("killed at every step", () => {
   );
 });
 
-/** `make simulate` searches longer. */
-const SCHEDULES = Number(process.env.ROLLOUT_SCHEDULES ?? 100);
-
 test("whatever goes wrong, the member is replaced, and no write is lost", async () => {
   const property = fc.asyncProperty(replacementSchedule, async (drawn) => (await replaceMember(drawn)).verify());
-  await fc.assert(property, { numRuns: SCHEDULES });
+  await fc.assert(property, searchParameters(100));
 }, 3_600_000);

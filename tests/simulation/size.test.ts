@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { givenSpec, killEverywhere, ownCaSpec, plainSpec, resize, Scenario, sizeSchedule, tlsSpec } from "./world";
 import { QUICK_STRIDE } from "./world/killed";
 import { durations } from "./world/schedule";
+import { searchParameters } from "./world/search";
 
 const numRuns = 5;
 
@@ -58,12 +59,9 @@ describe("killed at every step", () => {
   );
 });
 
-/** `make simulate` searches longer. */
-const SCHEDULES = Number(process.env.ROLLOUT_SCHEDULES ?? 100);
-
 test("whatever goes wrong, the cluster gets the members that were asked for, and loses no write", async () => {
   const property = fc.asyncProperty(sizeSchedule, async (drawn) => (await resize(drawn)).verify());
-  await fc.assert(property, { numRuns: SCHEDULES });
+  await fc.assert(property, searchParameters(100));
 }, 3_600_000);
 
 test("a member that loses its volume while another one joins is replaced, and the new one is promoted", async () => {

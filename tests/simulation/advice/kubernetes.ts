@@ -99,7 +99,7 @@ export const KUBERNETES: Stories = {
     async "the state is lost, and the printed number of members is set"(operator) {
       await operator.begin();
       loseState(operator);
-      const [, replicas] = /Set it to (\d) to take/.exec(await operator.fails({ replicas: 5 }));
+      const [, replicas] = /Set it to (\d) to adopt/.exec(await operator.fails({ replicas: 5 }));
       await operator.succeeds({ replicas: Number(replicas) });
     },
   },

@@ -21,6 +21,7 @@ const PROJECTS = {
   sample: [
     "simulation/(faults|faults-reissue|faults-sources|regressions|checks-can-fail|memoized)\\.test",
     "simulation/(applications|first-install|issuer-habits|leases|pause-hosts|paused-ca|users)\\.test",
+    "simulation/(killed|precautions|undisturbed)\\.test",
     "simulation/(data|data-checks-can-fail|recovery|restore)\\.test",
   ],
   simulation: ["simulation/"],

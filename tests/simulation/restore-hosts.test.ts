@@ -3,10 +3,10 @@ import "./world/quick";
 import { BACKED_UP } from "./world/hosts/restoring";
 import { HostsScenario } from "./world/hosts/scenario";
 import { liveOnHosts } from "./world/hosts/schedule";
-import { killEverywhere } from "./world/killed";
+import { killEverywhere, QUICK_STRIDE } from "./world/killed";
 
 /** The long search kills at every step. */
-const STRIDE = process.env.ROLLOUT_SCHEDULES ? 1 : 6;
+const STRIDE = QUICK_STRIDE === 1 ? 1 : 2 * QUICK_STRIDE;
 
 test.each([
   ["recover", false],

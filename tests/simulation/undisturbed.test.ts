@@ -3,10 +3,11 @@ import fc from "fast-check";
 import type { EtcdSpec } from "../../config";
 import { durations, givenSpec, ownCaSpec, plainSpec, Scenario, tlsSpec } from "./world";
 import { Authority } from "./world/pki";
+import { THINNING } from "./world/search";
 
 const FURTHER = Authority.root("further").certificate;
 /** `make simulate` sets the variable. */
-const numRuns = process.env.ROLLOUT_SCHEDULES === undefined ? 3 : 10;
+const numRuns = process.env.ROLLOUT_SCHEDULES === undefined ? Math.ceil(3 / THINNING) : 10;
 
 /** One change after the other on one cluster; each must do what its preview said, in that order. */
 async function walkThrough(specs: EtcdSpec[], shares: number[]): Promise<void> {

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { repository } from "../cluster/clone.ts";
+import { sum } from "../tally.ts";
 import { endToEnd } from "./end-to-end.ts";
 import { adapters, hosts, programs, quickUnit, simulation, slowUnit } from "./projects.ts";
 import type { Suite } from "./suite.ts";
@@ -27,9 +28,13 @@ const folder = `${process.env.PULUMI_ETCD_E2E_FOLDER ?? join(repository, "node_m
 export const SECOND_HALF: Record<string, Suite> = {
   simulation: simulation("simulation"),
   programs,
-  adapters,
   hosts,
-  adoption: { ...SUITES.adoption!, files: ["tests/hosts/adoption/one-layout.test.ts"] },
+  // The adapters mostly wait, and the machines have their own network.
+  "adapters and adoption": {
+    projects: adapters.projects!,
+    files: ["tests/hosts/adoption/one-layout.test.ts"],
+    run: async (files) => sum(...(await Promise.all([adapters.run([]), SUITES.adoption!.run(files)]))),
+  },
   main: {
     files: SUITES.main!.files!.filter((file) => file !== MAIN_JOB),
     run: (files) => endToEnd(files, { petSets: true, folder }),

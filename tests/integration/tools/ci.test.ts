@@ -23,7 +23,7 @@ describe("the halves of CI", () => {
     return Object.entries(half).flatMap(([name, { files, projects }]) => {
       if (!projects) return files ?? [name];
       const listed = node("node_modules/jest/bin/jest.js", "--listTests", "--json", "--selectProjects", ...projects);
-      return JSON.parse(listed).map((path: string) => relative(root, path));
+      return [...JSON.parse(listed).map((path: string) => relative(root, path)), ...(files ?? [])];
     });
   }
 

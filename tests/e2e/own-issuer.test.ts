@@ -32,7 +32,7 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
       trusts: trusts(1),
       furtherObjects: ownIssuerObjects(1),
       plans: [{ kind: "add-ca", subject: /^CN=etcd-issuer CA/ }],
-      says: ["port 2380 admits only members", "costs: 6 restarts"],
+      says: ["port 2380 admits only members", "costs: 6 member restarts"],
     });
   } else {
     step("is created with TLS", () => addTls(current()).then(create));

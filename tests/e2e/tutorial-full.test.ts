@@ -135,7 +135,7 @@ function describeTutorial(): void {
         await follow(/interrupt the update/);
         const revisions = await kubectl("get", "pods", "-o=jsonpath={..labels.controller-revision-hash}");
         expect(new Set(revisions.split(" ")).size).toBe(2);
-        expect(await follow(/Finish the update/)).toMatch(/costs: [45] restarts/);
+        expect(await follow(/Finish the update/)).toMatch(/costs: [45] member restarts/);
         const bundle = await kubectl("get", "configmap", "etcd-trust-bundle", "-o=jsonpath={.data.ca\\.crt}");
         expect(bundle.match(/BEGIN CERTIFICATE/g)).toHaveLength(1);
       }),

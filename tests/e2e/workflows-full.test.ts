@@ -153,7 +153,7 @@ describeOnCluster("everyday work with Pulumi, without protect", () => {
       await runCommand(["sh", "-c", script, namespace], { env: environment.variables, timeoutMs: UPDATE_MS }),
     ).toMatchObject({ code: 0 });
     project.edit({ "tls, backup": "backup" });
-    expect(await project.pulumi("up", "--yes")).toContain("back from restorer");
+    expect(await project.pulumi("up", "--yes")).toMatch(/reclaim the fields of .* from restorer/);
     const left = await kube.listKinds([["v1", "Pod"], ...RESTORED], namespace);
     expect(JSON.stringify(left.map(({ spec }) => spec))).not.toMatch(/etcd-(server|client)-cert/);
     await takeSnapshot(current(), "plain");

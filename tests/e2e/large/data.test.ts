@@ -37,7 +37,7 @@ describeOnCluster("4 GB of data, and the default timeouts", () => {
   async function timed(operation: string, run: () => Promise<string>) {
     const start = Date.now();
     const log = await run();
-    const shown = [...log.matchAll(/(?:etcd-\d|the test restore|the (?:snapshot|data|present))[^\n]* \(\d+ s\)/g)].at(
+    const shown = [...log.matchAll(/(?:etcd-\d|the test restore|the (?:snapshot|data|current))[^\n]* \(\d+ s\)/g)].at(
       -1,
     )?.[0];
     rows.push({ operation, seconds: Math.round((Date.now() - start) / 1000), shown });

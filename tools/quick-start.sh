@@ -76,7 +76,7 @@ new_ca=$(ca_bundle)
 [[ $new_ca == *CERTIFICATE* && $new_ca != *"$old_ca"* ]] || fail "the new CA has not replaced the old one"
 [[ $(over_tls get before-tls --print-value-only) == kept ]] || fail "the key from before TLS cannot be read"
 [[ $(over_tls get greeting --print-value-only) == hello ]] || fail "the key from before the new CA cannot be read"
-# This dials the pods by name, and DNS may keep the former address of the last one to restart for 30 s.
+# This dials the pods by name, and DNS may keep the previous address of the last one to restart for 30 s.
 sleep 30
 over_tls endpoint health --cluster
 pulumi preview --expect-no-changes --non-interactive
@@ -84,4 +84,4 @@ pulumi preview --expect-no-changes --non-interactive
 pulumi config set protect false
 update
 pulumi destroy --yes --non-interactive
-echo "The quick start and the change of the CA have passed."
+echo "The quick start and the CA rotation have passed."

@@ -62,7 +62,7 @@ async function renew(lease: string): Promise<never> {
   }
 }
 
-/** etcd checks the lock in the transaction that writes, so a former holder cannot write. */
+/** etcd checks the lock in the transaction that writes, so a previous holder cannot write. */
 async function write(lease: string): Promise<never> {
   for (let number = 1; ; number++) {
     const key = `orders/${String(number).padStart(6, "0")}`;

@@ -43,7 +43,7 @@ ${setup ? `  ${setup}\n` : ""}${commands}
 They printed:
 ${answer.replace(/^/gm, "  ")}
 
-To move the running cluster to a new CA, after a look at the plan:
+To rotate the CA of the running cluster, after you have read the plan:
   ${pulumi} config set --path tls.issuer.generation 2
   ${pulumi} up
 

@@ -58,7 +58,8 @@ export function refuse(problems: Iterable<ConfigProblem>): void {
 export function describeProblem({ path, value, rule, fix }: ConfigProblem): string {
   const isShown = value !== undefined && !containsPrivateKey(value);
   const found = isShown ? ` = ${shortened(withoutLogins(JSON.stringify(value)))}` : "";
-  return `${path}${found}: ${rule}. ${fix}`;
+  // A rule may end with a quoted error, which has its own full stop.
+  return `${path}${found}: ${rule.replace(/(?<!\.)\.$/, "")}. ${fix}`;
 }
 
 /** Hides the user and the password of URLs. Such a password may contain unescaped slashes, as keys for S3 do. */

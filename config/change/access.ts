@@ -100,7 +100,7 @@ function signers(tls: TlsSpec): string {
 
 function clientsOf({ auth }: EtcdSpec, tls: TlsSpec): string {
   const { auth: certificates, alsoPlaintext, allowedNames } = tls.client;
-  const user = auth?.enabled ? ", as a user of etcd" : "";
+  const user = auth?.enabled ? ", subject to etcd's authentication" : "";
   if (alsoPlaintext || certificates === "none") return `anyone${user}`;
   if (!allowedNames) return `every certificate of ${signers(tls)}${user}`;
   return `the cluster's own certificates${allowedNames.length > 0 ? ` and those for ${allowedNames.join(", ")}` : ""}${user}`;

@@ -73,16 +73,16 @@ export function usedWarning(entry: Entry, ledger: Ledger, found?: Case): string 
 function usedReason({ declined }: Entry): string {
   return declined === undefined
     ? "this value was used before, and each value works only once"
-    : `a previous update declined this value (at that time: ${declined.replace("called off", "cancelled")})`;
+    : `a previous update declined this value (the reason was: ${declined.replace("called off", "cancelled")})`;
 }
 
 /** Explains why a request is skipped, and what to write instead. */
 export function skipWarning(request: Request, { entries }: Ledger, reason: string, meant?: string): string {
   const next = meant === undefined ? anew(request, entries) : unused({ kind: request.kind, value: meant }, entries);
-  const purpose = meant === undefined ? "to ask again" : "if you mean the broken member";
+  const purpose = meant === undefined ? "to retry" : "if you mean the broken member";
   // Only the user knows whether the name was mistyped, or the snapshot is not there yet.
   const other = request.kind === "restore" ? "name another snapshot, " : "";
-  return notCarriedOut(request, reason, `${FINAL}: ${other}leave the key out, or write ${next.value} ${purpose}`);
+  return notCarriedOut(request, reason, `${FINAL}: ${other}remove the setting, or write ${next.value} ${purpose}`);
 }
 
 function notCarriedOut(request: Request, reason: string, fix: string): string {

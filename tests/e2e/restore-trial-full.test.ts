@@ -68,7 +68,7 @@ function describeTrials() {
       await toVersion(scenario, V3_7);
       await onVolume(scenario, `${CLUSTER}-backups`, `printf X | dd of=${newest} bs=1 seek=2000 conv=notrunc`);
       expect(await failed(scenario, { [SNAPSHOT]: `${newest}/2` })).toContain("its checksum is wrong");
-      expect((await scenario.stack.up({ skipPreview: true })).stdout).toContain(`write ${newest}/3 to ask again`);
+      expect((await scenario.stack.up({ skipPreview: true })).stdout).toContain(`write ${newest}/3 to retry`);
     },
     STEP_MS,
   );

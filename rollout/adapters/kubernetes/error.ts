@@ -54,6 +54,15 @@ const advice: Record<KubeErrorReason, string> = {
 
 const UNAVAILABLE = "Check the API server and any load balancer or proxy in front of it, then try again.";
 
+const NOT_ADMITTED = "The cause is an admission rule or a quota, not a missing permission.";
+
+/** Admission controllers answer with 403, as RBAC does, so only the message tells them apart. */
+function adviceFor({ reason, status, detail }: KubeErrorDetails): string {
+  if (status === 502 || status === 503) return UNAVAILABLE;
+  const isAdmission = /is forbidden: |denied the request/.test(detail) && !/cannot \w+ (resource|path)/.test(detail);
+  return reason === "Forbidden" && isAdmission ? NOT_ADMITTED : advice[reason];
+}
+
 /**
  * A failed call to Kubernetes. The message names the server, the verb, the object, the API server's message and the
  * next step. It never contains the content of a Secret.
@@ -72,8 +81,7 @@ export class KubeError extends Failure {
     const kind = status === undefined ? reason : `${reason} (${status})`;
     const withoutLogin = server.replace(/(?<=:\/\/)[^/]*@/, "");
     const where = reason === "Kubeconfig" ? "" : `Kubernetes API server ${withoutLogin}: ${verb} ${object}: ${kind}: `;
-    const next = status === 502 || status === 503 ? UNAVAILABLE : advice[reason];
-    super(kindOf(details), `${where}${sentence(detail)} ${next}`, { ...options, code: CODES[reason] });
+    super(kindOf(details), `${where}${sentence(detail)} ${adviceFor(details)}`, { ...options, code: CODES[reason] });
     this.reason = reason;
     this.status = status;
     this.statusReason = details.statusReason;

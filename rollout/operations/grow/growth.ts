@@ -58,12 +58,13 @@ export async function growthProblems(
   ordinals: number[],
 ): Promise<CodedProblem[]> {
   for (const ordinal of ordinals) {
-    if ((await readClaim(cluster, ordinal)) === undefined) continue;
+    const claim = await readClaim(cluster, ordinal);
+    if (claim === undefined) continue;
     try {
       await resize(cluster, ordinal, spec.storage.size, true);
     } catch (error) {
       const rule = `PersistentVolumeClaim ${spec.namespace}/${claimName(spec, ordinal)} cannot grow: ${expected(error, "forbidden", "invalid").message}`;
-      const fix = `Set it back to what it was. If the storage system can grow volumes, set allowVolumeExpansion in the StorageClass to true`;
+      const fix = `Set it back to ${(claim as Pvc).spec?.resources?.requests?.storage}. If the storage system can grow volumes, set allowVolumeExpansion in the StorageClass to true`;
       return [{ code: "ETCD_VOLUME_UNAVAILABLE", path: "etcd:storage.size", value: spec.storage.size, rule, fix }];
     }
   }

@@ -202,7 +202,7 @@ function notesFor({ cluster, pods }: Observation, replacement: Replacement, step
           `${member} is healthy, and is replaced because etcd:rollout.replace names it: until it has copied the data, the cluster tolerates one failure fewer`,
         ]
       : []),
-    ...(does("delete-volume") && replacement.reason !== "new" ? [`${volume} is deleted, with what is left on it`] : []),
+    ...(does("delete-volume") && replacement.reason !== "new" ? [`${volume} is deleted, with the data on it`] : []),
   ];
 }
 

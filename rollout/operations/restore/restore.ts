@@ -117,8 +117,9 @@ export class DataRestore {
     await this.record(restore.phase === undefined ? { token: goal } : {}, { inUse });
     const { staged, changes } = await this.proof.stage();
     this.staged = staged;
-    const changed = changes.length > 0 ? `. Changed in the copy that the members get: ${changes.join("; ")}` : "";
-    return `etcd ${this.spec.version} runs on it, at revision ${staged.revision}${changed}`;
+    const changed =
+      changes.length > 0 ? `. Applied to the restored data, so that it matches the config: ${changes.join("; ")}` : "";
+    return `etcd ${this.spec.version} started from the snapshot, at revision ${staged.revision}${changed}`;
   }
 
   private async save(): Promise<string> {

@@ -73,6 +73,7 @@ test("a preview says why a volume cannot grow", async () => {
   );
   expect(problems).toMatchObject([{ path: "etcd:storage.size", value: "16Gi", rule: expect.stringContaining(why) }]);
   expect(problems[0]!.rule).toContain("PersistentVolumeClaim data/data-db-1 cannot grow");
+  expect(problems[0]!.fix).toMatch(/^Set it back to 8Gi\./);
 });
 
 test("a volume that does not grow ends the update, with the reason", async () => {

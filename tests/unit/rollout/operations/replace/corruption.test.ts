@@ -118,6 +118,6 @@ test("a request for the wrong member is told once to name the damaged one", asyn
   const scenario = await Scenario.settled(plainSpec());
   const update = upWith(scenario, replacing(plainSpec(), "db-2"), alarm(memberIds(scenario)[1]!));
   const { message } = await update.catch((error) => error);
-  expect(message).not.toMatch(/ask again|db-2\/2/);
+  expect(message).not.toMatch(/to retry|db-2\/2/);
   expect(message.match(/name db-1/g)).toHaveLength(1);
 });

@@ -32,7 +32,7 @@ const STEPS = [
   "replace: start db-1 on a new volume",
   "replace: promote db-1 to a voter",
 ];
-const CLAIM = "PersistentVolumeClaim data-db-1 is deleted, with what is left on it";
+const CLAIM = "PersistentVolumeClaim data-db-1 is deleted, with the data on it";
 
 test.each([
   ["former", "old", STEPS],

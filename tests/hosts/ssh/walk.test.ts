@@ -32,6 +32,13 @@ describeWithHosts("three hosts with real sshd and etcd; a small supervisor inste
     return spawnSync(join(dirname(findEtcd()!), "etcdctl"), args, { encoding: "utf8", timeout: 20_000 });
   }
 
+  function makeLeader(name: string): void {
+    const endpoints = `--endpoints=${ADDRESSES.map((address) => `https://${address}:2379`).join(",")}`;
+    const flags = [endpoints, `--cacert=${old.caFile}`, `--cert=${server.certificateFile}`, `--key=${server.keyFile}`];
+    const [, id] = new RegExp(`^(\\w+), started, ${name},`, "m").exec(etcdctl("member", "list", ...flags).stdout)!;
+    expect(etcdctl("move-leader", id!, ...flags).status).toBe(0);
+  }
+
   /** The number of restarts by member. */
   function restartsOf(outcome: { restarts: { member: string }[] }): Record<string, number> {
     const counts: Record<string, number> = {};
@@ -96,8 +103,10 @@ describeWithHosts("three hosts with real sshd and etcd; a small supervisor inste
     }
   });
 
-  test("a deleted certificate and an edited service file are restored, and only the edited member restarts", async () => {
+  test("a deleted certificate and an edited unit file are restored, and only the edited member restarts", async () => {
     const request = cluster.request({ tls: {} }, [old], { server });
+    // A leader without its certificate accepts no lease renewal, so the leases would depend on the speed of the update.
+    makeLeader("etcd-2");
     const writer = new Writer(ADDRESSES, [overTls(old, server)], "restored/").start();
     cluster.hosts[0]!.inside("rm -r /etc/etcd/tls/server");
     cluster.hosts[1]!.inside("sed -i s/RestartSec=5/RestartSec=7/ /etc/systemd/system/etcd.service");

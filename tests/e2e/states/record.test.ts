@@ -37,6 +37,9 @@ describeOnCluster("states of this release", () => {
   describeState("plain", 3, async () => {});
   describeState("issuer", 3, (scenario) => scenario.addTls());
   describeState("own-ca", 3, (scenario) => scenario.takeCertificatesFrom("ca", { "etcd:tls.ca.generation": "1" }));
+  describeState("own-issuer", 3, ({ stack }) =>
+    stack.set({ "etcd:tls.issuer.generation": "1", "etcd:tls.clients": JSON.stringify([{ name: "checkout" }]) }),
+  );
   describeState("given-secrets", 3, async (scenario) => {
     await makeIssuer(scenario.kube, scenario.namespace, "corp");
     await scenario.takeCertificatesFrom("secrets", await giveSecrets(scenario, "corp"));

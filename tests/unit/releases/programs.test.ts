@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster } from "../../../components";
+import { NEWEST_PATCHES } from "../../../config/bugs/table";
 import { Scenario, tlsSpec } from "../../simulation/world";
 import { previewProgram } from "./preview";
 
@@ -13,6 +14,7 @@ test.each([
   ["cb029d1b", "3.7.3"],
   ["0.4.0", "3.7.3"],
   ["0.5.0", "3.7.3"],
+  ["0.6.0", "3.7.5"],
 ])(
   "the program of %s previews no restart of its etcd %s",
   async (release, version) => {
@@ -29,7 +31,8 @@ test.each([
       cost: { restarts: 0, passes: 0, pausesWrites: false, mayBeMore: false },
     });
     expect(imagesIn(declared["StatefulSet db"])).toEqual(new Set([`quay.io/coreos/etcd:v${version}`]));
-    expect(warnings).toContainEqual(expect.stringContaining(`etcd ${version} has `));
+    const hasKnownBugs = warnings.some((warning) => warning.includes(`etcd ${version} has `));
+    expect(hasKnownBugs).toBe(!NEWEST_PATCHES.includes(version));
     expect(declared["HostRollout machines"]).toMatchObject({
       spec: { replicas: 1 },
       defaultVersion: expect.any(String),

@@ -128,7 +128,8 @@ describeOnCluster("the volumes grow while clients write over TLS", () => {
       });
       reportUpdate(scenario, "storage.class", seen);
       // The workload's controller may make the next volume before the update does: that one is deleted as well.
-      expect(seen.steps.filter((step, index) => step !== seen.steps[index - 1])).toEqual(planned);
+      const isRepeated = (step, index) => step.includes("delete the volume") && seen.steps.indexOf(step) < index;
+      expect(seen.steps.filter((step, index) => !isRepeated(step, index))).toEqual(planned);
       expect((await claimsOf(scenario)).map(({ spec }) => spec.storageClassName)).toEqual(Array(3).fill(OTHER));
       expect((await live()).metadata.uid).toBe(before.uid);
       expect(seen.lost).toEqual([]);

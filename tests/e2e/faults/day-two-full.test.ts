@@ -15,6 +15,9 @@ function describeOperations() {
 
   step("is created without TLS", () => create(current()));
 
+  /** How often the workload's controller created the next volume before the update did, which then deleted it. */
+  let controllersVolumes = 0;
+
   describeFault(GROUP, step, current, {
     ...PLAINTEXT,
     during: "moving to another StorageClass",
@@ -23,10 +26,20 @@ function describeOperations() {
       await makeStorageClass(kube, "other");
       await stack.set({ "etcd:storage.class": "other" });
     },
-    happens: killed("provider", atStep({ during: "replace", kind: "delete-volume" })),
-    // If the controller makes a volume first, its pod ends, and another one follows.
-    restarts: [3, 6],
-    failedStarts: [0, 3],
+    happens: async (run) => {
+      await killed("provider", atStep({ during: "replace", kind: "delete-volume" }))(run);
+      const update = run.start();
+      await update.succeed();
+      const deletions = update.printed.match(/delete the volume of \S+: done/g);
+      controllersVolumes = deletions.length - new Set(deletions).size;
+    },
+    // A removed member may get a pod on its old volume, and one on each volume that the controller creates. Neither starts.
+    get restarts() {
+      return [3, 6 + controllersVolumes];
+    },
+    get failedStarts() {
+      return [0, 3 + controllersVolumes];
+    },
   });
 
   describeFault(GROUP, step, current, {

@@ -9,6 +9,9 @@ import { create } from "./create";
 
 const STEP_MS = 10 * 60_000;
 
+/** A new learner exits with this if its peers reject it because DNS lacks its address. Its next start joins. */
+const NOT_JOINED = "cannot fetch cluster info from peer urls";
+
 describeOnCluster("operations on members whose liveness probe needs a leader", describeOperations, withoutShell);
 
 function describeOperations(): void {
@@ -96,5 +99,10 @@ async function loseQuorum(scenario: Scenario): Promise<string> {
 async function expectServing(scenario: Scenario, order: string): Promise<void> {
   await scenario.membersUp();
   expect(await etcdctl(scenario, "https", "get", "order", "--print-value-only")).toBe(`${order}\n`);
-  expect((await scenario.pods()).map(({ containerRestarts }) => containerRestarts)).toEqual([0, 0, 0]);
+  const statuses = (await scenario.kube.list("v1", "Pod", scenario.namespace))
+    .flatMap(({ status }) => status.containerStatuses ?? [])
+    .filter(({ name }) => name === "etcd");
+  expect(statuses).toHaveLength(3);
+  const exits = statuses.flatMap(({ lastState }) => lastState.terminated ?? []);
+  expect(exits.filter(({ message = "" }) => !message.includes(NOT_JOINED))).toEqual([]);
 }

@@ -8,7 +8,7 @@ import { create } from "./create";
 /** Updates of a part of the stack. Without a refusal, cert-manager would issue certificates that no member trusts. */
 const PARTS: UpOptions[] = [
   { target: "**Rollout::etcd" },
-  { target: "**Certificate::etcd-peer-cert" },
+  { target: "**Certificate::etcd-peer" },
   { target: "**StatefulSet::etcd" },
   { exclude: "**TrustBundle::etcd" },
 ];
@@ -33,6 +33,9 @@ describeOnCluster("faults: updates of a part of the stack, and a deleted issuer"
     happens: async (run) => {
       const { kube, namespace, stack } = run.scenario;
       const before = await readSerials(run.scenario);
+      // This target is no part of the cluster, so the change waits.
+      await stack.up({ skipPreview: true, target: "**Deployment::web" });
+      expect(await readSerials(run.scenario)).toEqual(before);
       for (const part of PARTS) {
         const printed = await stack.upRefused(part);
         expect({ part, printed }).toEqual({

@@ -1,11 +1,12 @@
 import { bootstrapName, bundleCopyName, type EtcdSpec, trustBundleName } from "../../config";
 import { CERT_MANAGER, FIELD_MANAGER, FOR_PULUMI, type KubeObject, TEMPLATE_HASH, TLS_SETTINGS } from "../../manifests";
-import { managersOf } from "../cluster";
+import { type KubeCluster, managersOf } from "../cluster";
 import { expected, type KubePorts, type ManagedFields, tolerate, type WorkloadPlace } from "../ports";
 import { at, handOver } from "./field-sets";
 
 export const MARK = "f:app.kubernetes.io/managed-by";
 const TEMPLATE = ["f:spec", "f:template"];
+const REPLICAS = ["f:spec", "f:replicas"];
 
 const OURS = { manager: FIELD_MANAGER, operation: "Apply" } as const;
 
@@ -33,6 +34,11 @@ function hasCreated({ manager, operation }: ManagedFields): boolean {
   return operation === "Update" && CREATOR.test(manager);
 }
 
+/** A restore, and the cleanup of a failed first install, scale the workload with field managers of their own. */
+function hasScaled({ manager, fieldsV1 }: ManagedFields): boolean {
+  return manager.startsWith(`${FIELD_MANAGER}-`) && at(fieldsV1, ...REPLICAS) !== undefined;
+}
+
 /** Whether this manager has written a copy of our object or template, as a restore or `kubectl rollout undo` does. */
 export function hasCopied({ fieldsV1 }: ManagedFields): boolean {
   const hash = at(fieldsV1, ...TEMPLATE, "f:metadata", "f:annotations", `f:${TEMPLATE_HASH}`);
@@ -43,7 +49,7 @@ export function hasCopied({ fieldsV1 }: ManagedFields): boolean {
 function hasEdited(entry: ManagedFields): boolean {
   const { manager, subresource, fieldsV1 } = entry;
   if (manager === FIELD_MANAGER || hasCreated(entry)) return false;
-  if (isForeign(entry) && (subresource === "scale" || at(fieldsV1, "f:spec", "f:replicas"))) return true;
+  if (subresource === "scale" || at(fieldsV1, ...REPLICAS)) return true;
   const keys = [["f:spec"], ["f:metadata", "f:labels"], ["f:metadata", "f:annotations"]].flatMap((path) =>
     Object.keys(at(fieldsV1, ...TEMPLATE, ...path) ?? {}),
   );
@@ -88,7 +94,7 @@ export function reclaimed(object: KubeObject): ManagedFields[] {
  * Rearranges the workload's field managers so that the engine's apply yields the same template as Pulumi's; undefined if
  * no change is needed. The engine must own the fields that Pulumi created, or it could not remove them. Anything that
  * kubectl has added to the template, such as the `rollout restart` annotation, reaches the members, so Pulumi must not
- * remove it afterwards.
+ * remove it afterwards. `replicas` must have one manager, or Pulumi's preview of another size fails with a conflict.
  */
 export function sharedManagers(workload: KubeObject): ManagedFields[] | undefined {
   const added = (entry: ManagedFields): boolean =>
@@ -97,6 +103,7 @@ export function sharedManagers(workload: KubeObject): ManagedFields[] | undefine
   let entries = current;
   if (entries.some(added)) entries = handOver(workload, entries, added, KEPT, [TEMPLATE]);
   if (entries.some(hasCreated)) entries = handOver(workload, entries, hasCreated, OURS, [["f:metadata"], ["f:spec"]]);
+  if (entries.some(hasScaled)) entries = handOver(workload, entries, hasScaled, OURS, [REPLICAS]);
   return entries === current ? undefined : entries.filter(({ fieldsV1 }) => Object.keys(fieldsV1).length > 0);
 }
 
@@ -113,4 +120,9 @@ export async function shareFields({ kube }: KubePorts, place: WorkloadPlace): Pr
       expected(error, "conflict");
     }
   }
+}
+
+/** `shareFields` with the retries of an update. */
+export function awaitSharedFields(cluster: KubeCluster): Promise<void> {
+  return cluster.retry("the workload's field managers to be written", () => shareFields(cluster.ports, cluster.spec));
 }

@@ -12,7 +12,7 @@ export {
   type RecordedObjects,
 } from "./existing-objects";
 export { explainFailure } from "./explain";
-export { otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
+export { awaitSharedFields, otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
 export { keepForeignFields } from "./foreign-fields";
 export { nearOutages } from "./near-outages";
 export { deniedConnections } from "./network-policies";

@@ -1,5 +1,5 @@
 import type { KubeAction } from "../action";
-import { sharedManagers, shareFields } from "../checks";
+import { awaitSharedFields, sharedManagers } from "../checks";
 
 /**
  * Runs before the engine or Pulumi writes the workload. The plan has no step for it, because it changes no field value.
@@ -14,7 +14,7 @@ export const shareFieldOwnership: KubeAction = {
     const { cluster } = running;
     const { workload } = (await running.look()).observation;
     if (!workload || !sharedManagers(workload.object)) return;
-    await cluster.retry("the workload's field managers to be written", () => shareFields(cluster.ports, cluster.spec));
+    await awaitSharedFields(cluster);
     running.forget();
   },
 };

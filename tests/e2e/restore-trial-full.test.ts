@@ -1,5 +1,6 @@
 import { CLUSTER, describeOnCluster, eventually, onScenario, type Scenario } from "./harness";
 import { putUserSecret } from "./harness/cluster/user-secret";
+import { WORKLOAD } from "./harness/cluster/workload";
 import { etcdctl } from "./harness/load/etcdctl";
 import { backUpOnRequest, claimsOf, newSnapshot, onVolume, restore } from "./harness/operations/snapshots";
 import { toVersion, V3_5, V3_6, V3_7, withoutImages } from "./harness/operations/versions";
@@ -69,6 +70,23 @@ function describeTrials() {
       await onVolume(scenario, `${CLUSTER}-backups`, `printf X | dd of=${newest} bs=1 seek=2000 conv=notrunc`);
       expect(await failed(scenario, { [SNAPSHOT]: `${newest}/2` })).toContain("its checksum is wrong");
       expect((await scenario.stack.up({ skipPreview: true })).stdout).toContain(`write ${newest}/3 to retry`);
+    },
+    STEP_MS,
+  );
+
+  step(
+    "another number of members can be previewed after a failed restore, also after one of an earlier release",
+    async () => {
+      const { stack, kube, namespace } = current();
+      const [apiVersion, kind] = WORKLOAD;
+      const { metadata } = await kube.get(apiVersion, kind, CLUSTER, namespace);
+      expect(metadata.annotations["pulumi.com/patchForce"]).toBeUndefined();
+      await stack.set({ "etcd:replicas": "3" });
+      expect((await stack.preview()).stdout).toContain("promote etcd-2");
+      // Earlier releases left the field with a second manager.
+      await kube.apply({ apiVersion, kind, metadata: { name: CLUSTER, namespace }, spec: { replicas: 1 } });
+      expect((await stack.preview()).stdout).toContain("promote etcd-2");
+      await stack.set({ "etcd:replicas": "1" });
     },
     STEP_MS,
   );

@@ -1,15 +1,16 @@
 import { isMoved, recoveryClaimNames } from "../../../config";
 import { finalStage, type KubeObject } from "../../../manifests";
 import { type KubeAction, type Running, renderingOf } from "../../action";
-import { shareFields } from "../../checks";
+import { awaitSharedFields } from "../../checks";
 import { awaitTemplate, type Cluster, type Journal, type KubeCluster } from "../../cluster";
 import { awaitDeletion, deleteData, isEmpty, namesOf, readVolumes, type Volume } from "../../data";
 import { awaitStop, HealthCheck, removeMember, scaling, tryStop } from "../../members";
 import type { PlanStep } from "../../plan";
-import type { LiveWorkload } from "../../ports";
 import { renderStage } from "../../restarts";
 import { deleteRestoreClaims } from "../restore";
 import type { Attempt, Seed } from "./types";
+
+const SCALE_MANAGER = "pulumi-etcd-start-over";
 
 /** Removes a failed attempt. The rest of the update then creates the cluster as if it were new. */
 export const startOver: KubeAction<Attempt> = {
@@ -107,27 +108,20 @@ export async function setStoppedWorkload(running: Running, { cluster, workload, 
   const { request } = running;
   running.forget();
   const manifest = renderStage(renderingOf(request, await running.look()), finalStage(request.spec), false);
-  await cluster.retry("the fields to be shared", () => shareFields(cluster.ports, cluster.spec));
+  await awaitSharedFields(cluster);
   await awaitStop(cluster, "the template to be set", { reason: "never-formed", scaled: manifest, replicas: 0 });
   await awaitTemplate(cluster);
-  // Release `replicas`, because Pulumi cannot change a field that has a second manager.
-  await scale(cluster, workload, undefined);
 }
 
 /** Pulumi applies the workload only if it differs from Pulumi's state, so the members may still be stopped. */
 export async function startMembers(cluster: KubeCluster): Promise<void> {
   const workload = await cluster.retry("the workload to be read", () => cluster.workload());
-  if (workload?.replicas === 0) await scale(cluster, workload, cluster.spec.replicas);
-}
-
-const SCALE_MANAGER = "pulumi-etcd-start-over";
-
-/** Scales a workload that has no pods. If `replicas` is undefined, it releases ownership of the field. */
-function scale(cluster: KubeCluster, { object }: LiveWorkload, replicas: number | undefined): Promise<unknown> {
-  const { apiVersion, kind } = object;
-  const metadata = { name: cluster.spec.name, namespace: cluster.spec.namespace };
-  const scaled: KubeObject = { apiVersion, kind, metadata, ...(replicas !== undefined && { spec: { replicas } }) };
-  return cluster.retry(`the ${kind} to be scaled`, () =>
+  if (workload?.replicas !== 0) return;
+  const { apiVersion, kind } = workload.object;
+  const { name, namespace, replicas } = cluster.spec;
+  const scaled: KubeObject = { apiVersion, kind, metadata: { name, namespace }, spec: { replicas } };
+  await cluster.retry(`the ${kind} to be scaled`, () =>
     cluster.ports.kube.apply(scaled, { fieldManager: SCALE_MANAGER }),
   );
+  await awaitSharedFields(cluster);
 }

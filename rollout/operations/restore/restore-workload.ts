@@ -1,5 +1,6 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import { type KubeObject, OWNER, PLAIN, stageOf, TEMPLATE_HASH, TRUST_REVISION } from "../../../manifests";
+import { awaitSharedFields } from "../../checks";
 import {
   type Cluster,
   type KubeCluster,
@@ -24,14 +25,15 @@ export async function requireWorkload(cluster: Cluster): Promise<LiveWorkload> {
 }
 
 /** If `wanted` is undefined, this only removes those annotations. */
-export function scale(cluster: KubeCluster, wanted?: number): Promise<unknown> {
-  return cluster.wait("ETCD_RESTORE_INCOMPLETE", "the workload to be scaled", async () => {
+export async function scale(cluster: KubeCluster, wanted?: number): Promise<void> {
+  await cluster.wait("ETCD_RESTORE_INCOMPLETE", "the workload to be scaled", async () => {
     const workload = await requireWorkload(cluster);
     return stopMember(cluster, {
       reason: "restore",
       ...scaling(workload, wanted ?? workload.replicas, RESTORE_MANAGER),
     });
   });
+  await awaitSharedFields(cluster);
 }
 
 export async function stopMembers(cluster: KubeCluster): Promise<void> {

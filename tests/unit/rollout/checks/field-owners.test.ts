@@ -18,7 +18,8 @@ test.each([
   ["pulumi-kubernetes", whole, [], false],
   ["pulumi-kubernetes", placed, [], false],
   ["pulumi-etcd", placed, [], false],
-  ["pulumi-etcd-restore", { "f:spec": { "f:replicas": {} } }, [], false],
+  ["pulumi-etcd-restore", { "f:spec": { "f:replicas": {} } }, [], true],
+  ["pulumi-etcd", { "f:spec": { "f:replicas": {} } }, [], false],
   ["dashboard", { "f:spec": { "f:replicas": {} } }, [], true],
   ["dashboard", placed, [], true],
   ["dashboard", annotated("prometheus.io/scrape"), [], true],
@@ -66,6 +67,13 @@ describe("before the engine writes the workload", () => {
       ["kubectl-label", "Update", label],
     ]);
     expect(shared(...sharedManagers(before))).toBeUndefined();
+  });
+
+  test.each(["pulumi-etcd-restore", "pulumi-etcd-start-over"])("it takes the replicas back from %s", (manager) => {
+    const scaled = entry(manager, { "f:spec": { "f:replicas": {} } }, "Apply");
+    expect(shared(scaled, entry("pulumi-etcd", whole, "Apply"))).toEqual([
+      ["pulumi-etcd", "Apply", { ...whole, "f:spec": { "f:replicas": {}, "f:selector": {} } }],
+    ]);
   });
 
   test("other managers stay as they are", () => {

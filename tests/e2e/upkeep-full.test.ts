@@ -1,4 +1,4 @@
-import { describeOnCluster, onScenario, type Scenario } from "./harness";
+import { describeOnCluster, eventually, onScenario, type Scenario } from "./harness";
 import { DROPPED_PER_MOVE, expectApplicationUnharmed } from "./harness/cases/clients";
 import { recordedBetween, recordsIn } from "./harness/evidence/record";
 import { explainFailures } from "./harness/load/dropped-writes";
@@ -86,7 +86,7 @@ describeOnCluster("the databases of three members are defragmented", () => {
   );
 
   step(
-    "a full database whose history is compacted: the scheduled update ends the alarm",
+    "a full database, after a compaction and the deletion of a key: the scheduled update ends the alarm",
     async () => {
       const scenario = current();
       await scenario.stack.set({ "etcd:maintenance.defragmentAbove.freePercent": "50" });
@@ -94,6 +94,11 @@ describeOnCluster("the databases of three members are defragmented", () => {
       expect(await overwrite(scenario, 60)).toBe(true);
       const status = await etcdctl(scenario, "https", "endpoint", "status", "--write-out=fields");
       await etcdctl(scenario, "https", "compact", "--physical", /^"Revision" : (\d+)$/m.exec(status)![1]!);
+      // Until the next commit, members count the pages that the compaction has freed as in use.
+      await etcdctl(scenario, "https", "del", "overwritten");
+      await eventually("every member to report the free space", MINUTES, async () => {
+        return Math.max(...(await databaseSizes(scenario, "DBSizeInUse"))) < 8 * MIB;
+      });
       await scenario.stack.up();
       expect(await etcdctl(scenario, "https", "alarm", "list")).toBe("");
       expect(await overwrite(scenario, 1)).toBe(false);
@@ -107,8 +112,8 @@ const isOrdered = (line: string) => !/move leadership|defragment etcd-/.test(lin
 
 const isNoMove = (line: string) => !line.includes("move leadership");
 
-/** Sizes of the database files, by member, in bytes. */
-async function databaseSizes(scenario: Scenario): Promise<number[]> {
+/** Sizes of the database files, or of the pages in use, by member, in bytes. */
+async function databaseSizes(scenario: Scenario, field = "DBSize"): Promise<number[]> {
   const output = await etcdctl(scenario, "https", "endpoint", "status", "--write-out=fields");
-  return [...output.matchAll(/^"DBSize" : (\d+)$/gm)].map(([, size]) => Number(size));
+  return [...output.matchAll(new RegExp(`^"${field}" : (\\d+)$`, "gm"))].map(([, size]) => Number(size));
 }

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { describeOnCluster, eventually, onScenario, type Scenario } from "./harness";
 import { DROPPED_PER_MOVE, expectApplicationUnharmed } from "./harness/cases/clients";
 import { recordedBetween, recordsIn } from "./harness/evidence/record";
@@ -94,7 +95,9 @@ describeOnCluster("the databases of three members are defragmented", () => {
       expect(await overwrite(scenario, 60)).toBe(true);
       const status = await etcdctl(scenario, "https", "endpoint", "status", "--write-out=fields");
       await etcdctl(scenario, "https", "compact", "--physical", /^"Revision" : (\d+)$/m.exec(status)![1]!);
-      // Until the next commit, members count the pages that the compaction has freed as in use.
+      // Until the next commit, members count the pages that the compaction has freed as in use. They commit every
+      // 100 ms, so a deletion right after the compaction would be part of the same commit.
+      await sleep(2000);
       await etcdctl(scenario, "https", "del", "overwritten");
       await eventually("every member to report the free space", MINUTES, async () => {
         return Math.max(...(await databaseSizes(scenario, "DBSizeInUse"))) < 8 * MIB;

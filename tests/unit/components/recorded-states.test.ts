@@ -33,6 +33,7 @@ jest.mock("../../../rollout/restarts/running-version", () => ({
 const PROVIDERS: Record<string, Provider> = {
   TrustBundle: providers.trustBundle,
   CertificateSecret: providers.certificateSecret,
+  IssuerSecret: providers.issuerSecret,
   LeafSecret: providers.leafSecret,
   CopiedSecret: providers.copiedSecret,
   Rollout: providers.rollout,
@@ -46,6 +47,7 @@ const PROVIDERS: Record<string, Provider> = {
 const FOUND: Record<string, (outputs: Properties) => Properties> = {
   TrustBundle: ({ expected }) => ({ plan: [], present: true, unfinished: false, expected }),
   CertificateSecret: () => ({}),
+  IssuerSecret: ({ existing }) => ({ existing }),
   LeafSecret: () => ({ intact: true }),
   CopiedSecret: ({ fingerprint }) => ({ current: true, fingerprint }),
   Rollout: () => ({ plan: [] }),
@@ -92,6 +94,7 @@ function declarable(inputs: Properties | undefined): Properties {
  * reissued. The last container of a backup has another script, and the first that connects waits longer. No member runs these.
  */
 function taken({ type, inputs = {} }: RecordedResource, state: RecordedState): Properties {
+  if (state.recordedWith.release === "0.6.0") return inputs;
   if (type.endsWith(":Certificate")) {
     const { labels: _, ...metadata } = inputs.metadata as Properties;
     return { ...inputs, metadata };
@@ -126,6 +129,7 @@ test("there are recorded states for every source of certificates", () => {
   expect(recorded).toEqual(expect.arrayContaining(["cb9b8f1/restored.json", "cb9b8f1/hosts.json"]));
   for (const release of ["608230b1/", "691e4637/", "0.3.0/", "0.4.0/", "0.5.0/"])
     expect(recorded.filter((path) => path.startsWith(release))).toHaveLength(7);
+  expect(recorded.filter((path) => path.startsWith("0.6.0/"))).toHaveLength(8);
 });
 
 test("members on the hosts of cb9b8f1 keep their units, which no state contains", () => {

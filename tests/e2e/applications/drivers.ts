@@ -32,7 +32,8 @@ export async function buildGoAndNodeDrivers(folder: string): Promise<Record<"Go"
   cpSync(join(__dirname, "drivers"), folder, { recursive: true });
   writeFileSync(file("guide.go"), `package main\n${guideBlock("Go")}`);
   writeFileSync(file("guide.mjs"), guideBlock("Node"));
-  cpSync(join(repository, "examples/application/node/failover.mts"), file("failover.mts"));
+  // Node does not run TypeScript below node_modules, where a copy would be.
+  symlinkSync(join(repository, "examples/application/node/failover.mts"), file("failover.mts"));
   symlinkSync(join(repository, "node_modules"), file("node_modules"));
   for (const name of ["go.mod", "go.sum", "leader.go"])
     cpSync(join(repository, "examples/application/go", name), file(name));

@@ -61,6 +61,8 @@ export function missedGoals({ what, samplesMs, limitMs = Infinity, counts }: Tim
     .filter(([, found, limit]) => !(found <= limit))
     .map(([name, found, limit]) => `${name}, with ${found} instead of at most ${limit}`);
   const ms = median(samplesMs);
-  if (!(ms <= limitMs)) missed.push(`time, with ${seconds(ms)} instead of at most ${seconds(limitMs)}`);
+  // Rounded to seconds, a narrow miss would equal its limit.
+  const time = seconds(ms) === seconds(limitMs) ? (value: number): string => `${Math.round(value)} ms` : seconds;
+  if (!(ms <= limitMs)) missed.push(`time, with ${time(ms)} instead of at most ${time(limitMs)}`);
   return missed.map((goal) => `The row "${what}" misses the goal for ${goal}.`);
 }

@@ -58,6 +58,12 @@ test.each([
   expect(missedGoals(row(took(limit + 1)))).toEqual([expect.stringContaining("goal for time")]);
 });
 
+test("a narrow miss shows two different times", () => {
+  expect(missedGoals(preview(0, took(2013)))).toEqual([
+    expect.stringContaining("with 2013 ms instead of at most 2000 ms"),
+  ]);
+});
+
 test.each([
   ["connections", preview(300, took(1, { connections: 16 }))],
   ["false diffs", preview(300, took(1, { falseDiff: true }))],

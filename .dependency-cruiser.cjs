@@ -1,13 +1,13 @@
-const engine = (...folders) => folders.map((folder) => `rollout/${folder}`);
-const BASE = ["config", "manifests", "rollout/cluster"];
+const engine = (...folders) => folders.map((folder) => `engine/${folder}`);
+const BASE = ["config", "manifests", "engine/cluster"];
 const FOR_ACTIONS = [...BASE, ...engine("x509", "data", "requests", "members", "restarts", "checks", "action")];
 
-/** The folders of rollout/operations, and the others that each may build on. */
+/** The folders of engine/operations, and the others that each may build on. */
 const OPERATIONS = {
   qualify: [],
   ...Object.fromEntries(
     require("node:fs")
-      .readdirSync(`${__dirname}/rollout/operations`)
+      .readdirSync(`${__dirname}/engine/operations`)
       .map((name) => [name, []]),
   ),
   restore: ["snapshot"],
@@ -24,65 +24,65 @@ const OPERATIONS = {
 const MAY_USE = {
   config: [],
   manifests: ["config"],
-  "rollout/plan": ["config", "manifests"],
-  "rollout/x509": ["config", "manifests"],
-  "rollout/cluster": ["config", "manifests", "rollout/x509"],
-  "rollout/data": [...BASE, "rollout/requests"],
-  "rollout/requests": ["config", "manifests", "rollout/cluster"],
-  "rollout/users": ["config", ...engine("cluster", "requests", "applications")],
-  "rollout/applications": [...BASE, "rollout/x509"],
-  "rollout/certificates": [...BASE, ...engine("x509", "applications")],
-  "rollout/sources": ["config", "manifests", "rollout/x509", "rollout/cluster", "rollout/certificates"],
-  "rollout/members": [...BASE, ...engine("data", "requests", "scheduling")],
-  "rollout/scheduling": [...BASE, "rollout/data"],
-  "rollout/restarts": [...BASE, ...engine("data", "members", "scheduling")],
-  "rollout/checks": [
+  "engine/plan": ["config", "manifests"],
+  "engine/x509": ["config", "manifests"],
+  "engine/cluster": ["config", "manifests", "engine/x509"],
+  "engine/data": [...BASE, "engine/requests"],
+  "engine/requests": ["config", "manifests", "engine/cluster"],
+  "engine/users": ["config", ...engine("cluster", "requests", "applications")],
+  "engine/applications": [...BASE, "engine/x509"],
+  "engine/certificates": [...BASE, ...engine("x509", "applications")],
+  "engine/sources": ["config", "manifests", "engine/x509", "engine/cluster", "engine/certificates"],
+  "engine/members": [...BASE, ...engine("data", "requests", "scheduling")],
+  "engine/scheduling": [...BASE, "engine/data"],
+  "engine/restarts": [...BASE, ...engine("data", "members", "scheduling")],
+  "engine/checks": [
     "config",
     "manifests",
-    "rollout/x509",
-    "rollout/cluster",
-    "rollout/data",
-    "rollout/certificates",
-    "rollout/sources",
-    "rollout/applications",
-    "rollout/scheduling",
+    "engine/x509",
+    "engine/cluster",
+    "engine/data",
+    "engine/certificates",
+    "engine/sources",
+    "engine/applications",
+    "engine/scheduling",
   ],
-  "rollout/repair": [
+  "engine/repair": [
     "config",
     "manifests",
-    "rollout/x509",
-    "rollout/cluster",
-    "rollout/data",
-    "rollout/certificates",
-    "rollout/members",
-    "rollout/restarts",
-    "rollout/checks",
-    "rollout/scheduling",
+    "engine/x509",
+    "engine/cluster",
+    "engine/data",
+    "engine/certificates",
+    "engine/members",
+    "engine/restarts",
+    "engine/checks",
+    "engine/scheduling",
   ],
-  "rollout/action": [...BASE, ...engine("x509", "data", "requests", "restarts", "checks")],
+  "engine/action": [...BASE, ...engine("x509", "data", "requests", "restarts", "checks")],
   ...Object.fromEntries(
     Object.entries(OPERATIONS).map(([name, uses]) => [
-      `rollout/operations/${name}`,
-      [...FOR_ACTIONS, "rollout/users", "rollout/scheduling", ...uses.map((other) => `rollout/operations/${other}`)],
+      `engine/operations/${name}`,
+      [...FOR_ACTIONS, "engine/users", "engine/scheduling", ...uses.map((other) => `engine/operations/${other}`)],
     ]),
   ),
-  "rollout/tls": [
+  "engine/tls": [
     ...FOR_ACTIONS,
     ...engine("applications", "certificates", "sources", "repair", "users", "operations/snapshot"),
   ],
-  "rollout/hosts": [...FOR_ACTIONS, "rollout/certificates"],
-  "rollout/update": [
+  "engine/hosts": [...FOR_ACTIONS, "engine/certificates"],
+  "engine/update": [
     ...FOR_ACTIONS,
     ...engine("applications", "certificates", "sources", "tls", "hosts", "operations", "scheduling", "users"),
   ],
-  "rollout/summary": ["config", "manifests", ...engine("cluster", "checks", "update", "users")],
-  "rollout/adapters": ["config", "manifests", "rollout/x509"],
-  components: ["config", "manifests", "rollout", "rollout/adapters"],
+  "engine/summary": ["config", "manifests", ...engine("cluster", "checks", "update", "users")],
+  "engine/adapters": ["config", "manifests", "engine/x509"],
+  components: ["config", "manifests", "engine", "engine/adapters"],
   "components/state": ["config", "manifests"],
   "components/arguments": ["config", "manifests"],
   "components/options": ["config", "components/arguments", "components/resources"],
   "components/certificates": ["config", "components/options", "components/arguments", "components/resources"],
-  "components/providers": ["config", "manifests", "rollout", "components/state"],
+  "components/providers": ["config", "manifests", "engine", "components/state"],
   "components/resources": ["config", "manifests", "components/state", "components/arguments", "components/providers"],
   "components/issuer": [
     "config",
@@ -113,9 +113,9 @@ const MAY_USE = {
   ],
   "commands/shared": ["config", "construct"],
   // Of components, only the types of the arguments.
-  construct: ["config", "manifests", "rollout", "components"],
-  "commands/synth": ["config", "manifests", "rollout", "construct", "commands/shared"],
-  "commands/update": ["config", "manifests", "rollout", "construct", "commands/shared", "commands/synth"],
+  construct: ["config", "manifests", "engine", "components"],
+  "commands/synth": ["config", "manifests", "engine", "construct", "commands/shared"],
+  "commands/update": ["config", "manifests", "engine", "construct", "commands/shared", "commands/synth"],
   "commands/timeline": ["components", "commands/shared"],
 };
 
@@ -139,20 +139,20 @@ const DOORS = [
     "x509",
     ...Object.keys(OPERATIONS).map((name) => `operations/${name}`),
   ),
-  ...["", "/etcd", "/hosts", "/kubernetes"].map((folder) => `rollout/adapters${folder}`),
+  ...["", "/etcd", "/hosts", "/kubernetes"].map((folder) => `engine/adapters${folder}`),
   "components/providers",
   "commands/shared",
 ];
 
 /** The calls that stop members or delete their data, and the only files besides the adapters that may know them. */
 const RAW_CALLS = {
-  "rollout/ports/stopping.ts": ["rollout/members/stop/stop-member.ts", "rollout/applications/evictions.ts"],
-  "rollout/ports/deleting.ts": ["rollout/data/deletion/delete-data.ts"],
+  "engine/ports/stopping.ts": ["engine/members/stop/stop-member.ts", "engine/applications/evictions.ts"],
+  "engine/ports/deleting.ts": ["engine/data/deletion/delete-data.ts"],
 };
 
-const MODULES = "^(config|manifests|rollout|components|construct|commands|index[.]ts)";
+const MODULES = "^(config|manifests|engine|components|construct|commands|index[.]ts)";
 
-/** Every module of the engine may use `rollout/ports` for I/O, and `rollout/plan` to describe its steps. */
+/** Every module of the engine may use `engine/ports` for I/O, and `engine/plan` to describe its steps. */
 function direction([part, uses]) {
   const allowed = [part, ...uses].map((folder) => `${folder}/`);
   return {
@@ -163,7 +163,7 @@ function direction([part, uses]) {
       path: MODULES,
       pathNot: [
         `^(${allowed.join("|")})`,
-        ...(part.startsWith("rollout/") ? ["^rollout/(ports|plan)/index[.]ts$", ...Object.keys(RAW_CALLS)] : []),
+        ...(part.startsWith("engine/") ? ["^engine/(ports|plan)/index[.]ts$", ...Object.keys(RAW_CALLS)] : []),
       ],
     },
   };
@@ -186,8 +186,8 @@ module.exports = {
       name: "what decides knows neither Pulumi nor the network",
       severity: "error",
       from: {
-        path: "^(config|manifests|rollout|construct|commands)/",
-        pathNot: "^(rollout/adapters/|commands/update/shell[.]ts)",
+        path: "^(config|manifests|engine|construct|commands)/",
+        pathNot: "^(engine/adapters/|commands/update/shell[.]ts)",
       },
       to: {
         path: "node_modules/(@pulumi|@kubernetes|@grpc|etcd3|ssh2)|^(node:)?(https?|tls|dgram|child_process)$",
@@ -200,7 +200,7 @@ module.exports = {
     ...Object.entries(RAW_CALLS).map(([calls, users]) => ({
       name: `only ${users.join(" and ")} may use ${calls}`,
       severity: "error",
-      from: { pathNot: ["^rollout/adapters/", ...users] },
+      from: { pathNot: ["^engine/adapters/", ...users] },
       to: { path: calls },
     })),
   ],

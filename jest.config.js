@@ -28,11 +28,11 @@ const PROJECTS = {
   slow: [
     "unit/components/(engine-log|resource-options|outputs/every-key)",
     "unit/package/second-copies",
-    "unit/rollout/checks/replacement",
-    "unit/rollout/members/links",
-    "unit/rollout/operations/restore/restore-phases",
-    "unit/rollout/requests/(annotations|ledger)",
-    "unit/rollout/update/(clock|failed-reads|hiccups|out-of-time)",
+    "unit/engine/checks/replacement",
+    "unit/engine/members/links",
+    "unit/engine/operations/restore/restore-phases",
+    "unit/engine/requests/(annotations|ledger)",
+    "unit/engine/update/(clock|failed-reads|hiccups|out-of-time)",
   ],
   unit: [""],
 };

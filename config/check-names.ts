@@ -1,4 +1,4 @@
-/** The values of `rollout.skipChecks`. Their table is in rollout/scheduling/named-checks.ts. */
+/** The values of `rollout.skipChecks`. Their table is in engine/scheduling/named-checks.ts. */
 export const CHECK_NAMES = [
   "admission",
   "quota",

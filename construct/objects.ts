@@ -11,6 +11,7 @@ import {
   roleOf,
   trustBundleName,
 } from "../config";
+import { type ChangingObjects, certManagerObjects, finalWorkload } from "../engine";
 import {
   closedBootstrap,
   finalStage,
@@ -30,7 +31,6 @@ import {
   renderServices,
   renderTrustBundle,
 } from "../manifests";
-import { type ChangingObjects, certManagerObjects, finalWorkload } from "../rollout";
 import { forAppliers } from "./appliers";
 import type { MissingObject } from "./types";
 

@@ -1,5 +1,5 @@
-import type { PlanStep } from "../rollout/plan";
-import { type Cost, costOf } from "../rollout/plan/cost";
+import type { PlanStep } from "../engine/plan";
+import { type Cost, costOf } from "../engine/plan/cost";
 
 /** The restarts among finished steps. Unlike in a plan, a member that a rolling restart takes twice counts twice. */
 export function restartsIn(steps: PlanStep[]): number {

@@ -20,7 +20,7 @@ interface Module {
   uses: Set<string>;
 }
 
-const FOLDERS = ["config", "manifests", "rollout", "components", "commands"];
+const FOLDERS = ["config", "manifests", "engine", "components", "commands"];
 const DOCUMENT = join(repository, "docs/internals/architecture.md");
 
 function modulesOf(folder: string): Module[] {
@@ -45,17 +45,17 @@ function modulesOf(folder: string): Module[] {
   return [...modules.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** The folder below `rollout`, and elsewhere the folder at the top. */
+/** The folder below `engine`, and elsewhere the folder at the top. */
 function moduleOf(file: string): string | undefined {
   const [top = "", next = "", ...deeper] = file.split("/");
   if (!FOLDERS.includes(top) || !file.endsWith(".ts")) return undefined;
-  return top === "rollout" && next !== "ports" && deeper.length > 0 ? `${top}/${next}` : top;
+  return top === "engine" && next !== "ports" && deeper.length > 0 ? `${top}/${next}` : top;
 }
 
 /** A Mermaid graph. Imports that follow from others are left out: they would hide the order. */
 function picture(modules: Module[]): string[] {
-  // `rollout` itself has only its index and the ports, which every module of the engine uses.
-  const shown = modules.filter(({ name }) => name !== "rollout");
+  // `engine` itself has only its index and the ports, which every module of the engine uses.
+  const shown = modules.filter(({ name }) => name !== "engine");
   const uses = new Map(shown.map((part) => [part.name, expanded(part, shown)]));
   const reaches = (from: string, to: string): boolean =>
     [...(uses.get(from) ?? [])].some((next) => next === to || reaches(next, to));
@@ -73,10 +73,10 @@ function picture(modules: Module[]): string[] {
   ];
 }
 
-/** From outside, the engine's door leads to its updates. From within, `rollout` is the ports. */
+/** From outside, the engine's door leads to its updates. From within, `engine` is the ports. */
 function expanded({ name: from, uses }: Module, shown: Module[]): Set<string> {
   const isShown = (name: string) => shown.some((part) => part.name === name);
-  const door = from.startsWith("rollout/") ? [] : ["rollout/update"];
+  const door = from.startsWith("engine/") ? [] : ["engine/update"];
   return new Set([...uses].flatMap((name) => (isShown(name) ? name : door)).filter(isShown));
 }
 

@@ -21,7 +21,7 @@ const SCHEDULES = 1800;
 const COUNTS = ["schedules", "updates", "checks", "evictions", "kills", "faults", "refusals"] as const;
 
 const HOSTS = /tests\/hosts\/ssh\//;
-const WORLD = /tests\/(simulation\/|\w+\/rollout\/|unit\/(components\/(border|instances)|commands\/synth\/walk)\.test)/;
+const WORLD = /tests\/(simulation\/|\w+\/engine\/|unit\/(components\/(border|instances)|commands\/synth\/walk)\.test)/;
 
 const all = globSync("tests/**/*.test.ts", { cwd: repository }).filter((file) => HOSTS.test(file) || WORLD.test(file));
 
@@ -76,7 +76,7 @@ function jest(part: RegExp, node: string[], options: string[]): void {
     "--coverage",
     `--coverageDirectory=${results.next}`,
     "--coverageReporters=json",
-    "--collectCoverageFrom=rollout/!(adapters)/**/*.ts",
+    "--collectCoverageFrom=engine/!(adapters)/**/*.ts",
   ];
   const { ROLLOUT_SCHEDULES = String(SCHEDULES) } = process.env;
   const env = { ...testEnvironment(), ROLLOUT_SCHEDULES, ROLLOUT_SEED, ROLLOUT_TALLY: results.tally };

@@ -10,8 +10,8 @@ import {
   usesPeerServices,
   withPeerService,
 } from "../../config";
+import { type PlanStep, recordedText } from "../../engine";
 import { SERVER_PATH, TRUST_BUNDLE_KEY, TRUST_PATH } from "../../manifests";
-import { type PlanStep, recordedText } from "../../rollout";
 import type { Walk, WalkStage } from "./walk";
 
 /** The steps of one stage, as Markdown. */

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { ConfigError, claimTemplateMetadata, classify, type EtcdSpec } from "../../config";
 import { allObjects, settledObjects } from "../../construct/objects";
+import { outlineUpdate, type PlanStep } from "../../engine";
 import { type KubeObject, objectKey, recordedClaimMetadata, withResets } from "../../manifests";
-import { outlineUpdate, type PlanStep } from "../../rollout";
 
 /** One directory written by `--walk`: all objects of the cluster, and the manual steps before and after applying them. */
 export interface WalkStage {

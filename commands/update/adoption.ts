@@ -3,7 +3,6 @@ import { annotated } from "../../construct/appliers";
 import { firstLock, forLock, type Lock, withBootstrap, workloadOf } from "../../construct/lock";
 import { LockFileError } from "../../construct/lock-file";
 import { outputsOf, trustOf } from "../../construct/objects";
-import { closedBootstrap, type KubeObject, stageOf, TEMPLATE_HASH } from "../../manifests";
 import {
   CALL_DEADLINE_MS,
   finalWorkload,
@@ -12,7 +11,8 @@ import {
   type LiveWorkload,
   markVolumes,
   tolerate,
-} from "../../rollout";
+} from "../../engine";
+import { closedBootstrap, type KubeObject, stageOf, TEMPLATE_HASH } from "../../manifests";
 import type { UpdateRecord } from "./record";
 
 /**

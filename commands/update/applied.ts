@@ -1,6 +1,5 @@
 import { same } from "../../config";
 import { isBootstrap, LOCKED, type Lock, lockIdOf, markedObjects } from "../../construct/lock";
-import { type KubeObject, objectKey } from "../../manifests";
 import {
   contains,
   type KubePort,
@@ -9,7 +8,8 @@ import {
   type RemovableKind,
   releaseIssuedSecret,
   tolerate,
-} from "../../rollout";
+} from "../../engine";
+import { type KubeObject, objectKey } from "../../manifests";
 
 /** The kinds that members depend on. Users may leave the others out of their chart, or patch them away. */
 const AWAITED = ["StatefulSet", "PetSet", "ConfigMap", "Service", "Certificate", "Issuer"];

@@ -1,6 +1,5 @@
 import { bundleCopyName, type EtcdSpec, maintainsUsers } from "../../config";
 import { outputsOf } from "../../construct/objects";
-import { finalStage, renderCertificates } from "../../manifests";
 import {
   awaitOwnIssuer,
   Cluster,
@@ -18,7 +17,8 @@ import {
   settledWorkload,
   type UpdateRecord,
   verifyMembership,
-} from "../../rollout";
+} from "../../engine";
+import { finalStage, renderCertificates } from "../../manifests";
 import { GITOPS } from "./gitops-port";
 import { previewFirstHalf, previewSecondHalf } from "./halves";
 import { finalObjects, supportingObjects } from "./objects";

@@ -4,7 +4,7 @@ import { relative, resolve } from "node:path";
 import { ConfigError, durationSeconds } from "../../config";
 import { LockFileError, readLock, writeLock } from "../../construct/lock-file";
 import type { LockedSource } from "../../construct/locked-cluster";
-import { codeOf, failureText, Refusal } from "../../rollout";
+import { codeOf, failureText, Refusal } from "../../engine";
 import { exitCodeOf, readOptions, type Streams, UserError } from "../shared";
 import { stackSource } from "../synth/locked";
 import { connect } from "./connect";

@@ -7,7 +7,7 @@ import {
   PodForward,
   SystemClock,
   WorkloadEvents,
-} from "../../rollout/adapters";
+} from "../../engine/adapters";
 import type { UpdatePorts } from "./ports";
 
 /** Uses the same context as kubectl. There is no option for another, because the user's apply command would not follow it. */

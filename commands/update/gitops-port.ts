@@ -1,8 +1,8 @@
 import { type EtcdSpec, trustBundleName } from "../../config";
 import { annotated, NOT_PRUNED } from "../../construct/appliers";
 import { isBootstrap, type Lock, workloadOf } from "../../construct/lock";
+import { type KubePort, labellingPort, overriding, type RbacPermission, restartPermissions } from "../../engine";
 import { CLIENT_STAGE, FIELD_MANAGER, type KubeObject, OWNER, renderCertificates } from "../../manifests";
-import { type KubePort, labellingPort, overriding, type RbacPermission, restartPermissions } from "../../rollout";
 
 /** The engine requires an owner. It is not written to the YAML, so that no Pulumi stack offers to adopt the cluster. */
 export const GITOPS = "gitops";

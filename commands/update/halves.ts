@@ -1,5 +1,4 @@
 import { type EtcdSpec, same } from "../../config";
-import { fingerprint, trustRevision } from "../../manifests";
 import {
   Cluster,
   differs,
@@ -16,7 +15,8 @@ import {
   type TrustFacts,
   type TrustPreview,
   wantedCopy,
-} from "../../rollout";
+} from "../../engine";
+import { fingerprint, trustRevision } from "../../manifests";
 import { GITOPS } from "./gitops-port";
 import type { UpdateRecord } from "./record";
 

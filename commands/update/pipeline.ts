@@ -1,7 +1,7 @@
 import { type EtcdSpec, same } from "../../config";
 import { digestOf, forLock, type Lock } from "../../construct/lock";
+import { Cluster, FatalError, type KubeCluster, type KubePorts, tolerate } from "../../engine";
 import { type KubeObject, objectKey, withResets } from "../../manifests";
-import { Cluster, FatalError, type KubeCluster, type KubePorts, tolerate } from "../../rollout";
 import { deleteRemoved, unapplied } from "./applied";
 import type { Operator } from "./ports";
 import { type UpdateRecord, writeRecord } from "./record";

@@ -36,7 +36,7 @@ import {
   tolerate,
   UNKNOWN_USER_STEPS,
   warnOfKnownBugs,
-} from "../../rollout";
+} from "../../engine";
 import { type FirstHalf, previewFirstHalf, previewSecondHalf, type SecondHalf } from "./halves";
 import { objectLines } from "./objects";
 import type { UpdatePorts } from "./ports";

@@ -1,5 +1,5 @@
 import type { Lock } from "../../construct/lock";
-import type { KubePorts, PlanReport, ReportPort } from "../../rollout";
+import type { KubePorts, PlanReport, ReportPort } from "../../engine";
 
 export interface UpdatePorts extends KubePorts {
   report: ReportPort & PlanReport;

@@ -1,8 +1,8 @@
 import type { EtcdSpec, TlsSpec } from "../../config";
 import { NOT_PRUNED } from "../../construct/appliers";
 import type { Lock } from "../../construct/lock";
+import type { CertificateSecret, KubePort, LiveWorkload, Named, SecretVersions, TrustFacts } from "../../engine";
 import { labels } from "../../manifests";
-import type { CertificateSecret, KubePort, LiveWorkload, Named, SecretVersions, TrustFacts } from "../../rollout";
 
 /** The equivalent of Pulumi's state. It is kept in the cluster, so that reverting a commit does not affect it. */
 export interface UpdateRecord {

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { type LockedSource, SOURCES_FILE } from "../../construct/locked-cluster";
-import { FatalError } from "../../rollout";
+import { FatalError } from "../../engine";
 import { readText, UserError } from "../shared";
 
 /** The user's `--apply` command. It gets the change description in an environment variable, never in the command text. */

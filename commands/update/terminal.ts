@@ -1,6 +1,6 @@
 import { createInterface } from "node:readline/promises";
 import { wrap } from "../../config";
-import { doneText, type PlanReport, type ReportPort, type StepReport } from "../../rollout";
+import { doneText, type PlanReport, type ReportPort, type StepReport } from "../../engine";
 import { type Streams, UserError } from "../shared";
 
 /** Prints the plan and each step as a line, which suits both a terminal and the log of a CI job. */

@@ -1,7 +1,7 @@
 import { CodedError, classify, describeProblem, type EtcdSpec, same } from "../../config";
 import { digestOf } from "../../construct/lock";
 import { type LockedSource, wantedConfig } from "../../construct/locked-cluster";
-import { Cluster, FatalError, labellingPort, overriding, runningUpdate, withLease } from "../../rollout";
+import { Cluster, FatalError, labellingPort, overriding, runningUpdate, withLease } from "../../engine";
 import { markVolumesWithData } from "./adoption";
 import { carryOut } from "./carry-out";
 import { gitOpsPort, type LockedObjects } from "./gitops-port";

@@ -1,4 +1,4 @@
-import { type KubePorts, mayOnlyRead } from "../../rollout";
+import { type KubePorts, mayOnlyRead } from "../../engine";
 import type { CommonInputs } from "./base";
 import type { Session } from "./session";
 

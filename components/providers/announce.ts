@@ -1,4 +1,4 @@
-import { type Findings, type PlanReport, printWarnings } from "../../rollout";
+import { type Findings, type PlanReport, printWarnings } from "../../engine";
 import type { CommonInputs } from "./base";
 import type { Session } from "./session";
 

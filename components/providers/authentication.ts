@@ -11,7 +11,7 @@ import {
   type SecretVersions,
   settleAccounts,
   UNKNOWN_USER_STEPS,
-} from "../../rollout";
+} from "../../engine";
 import type { AwaitingInputs } from "./base";
 import type { ProviderPorts } from "./ports";
 import type { KubeMethods } from "./read-only";

@@ -12,7 +12,7 @@ import {
   type RecordedObjects,
   Refusal,
   tolerate,
-} from "../../rollout";
+} from "../../engine";
 import { appliesNothing } from "../state/cli-command";
 import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
 import { configureAccess } from "./access";

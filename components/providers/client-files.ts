@@ -1,5 +1,5 @@
 import { applicationOf, certificateOf, type EtcdSpec, type LeafAlias } from "../../config";
-import { Cluster, type PlanStep } from "../../rollout";
+import { Cluster, type PlanStep } from "../../engine";
 import { type CommonInputs, UNKNOWN } from "./base";
 import type { ProviderPorts } from "./ports";
 import type { KubeMethods } from "./read-only";

@@ -1,5 +1,5 @@
-import { type KubePorts, Refusal } from "../../rollout";
-import type { ClusterAccess } from "../../rollout/adapters";
+import { type KubePorts, Refusal } from "../../engine";
+import type { ClusterAccess } from "../../engine/adapters";
 
 /** Settings of a provider of `@pulumi/kubernetes`. */
 export interface ProviderSettings extends ClusterAccess {

@@ -1,6 +1,6 @@
 import { type Alias, type EtcdSpec, same } from "../../config";
+import { Cluster, copyGiven, differs, wantedCopy } from "../../engine";
 import { fingerprint } from "../../manifests";
-import { Cluster, copyGiven, differs, wantedCopy } from "../../rollout";
 import { type AwaitingInputs, pendingPrerequisites } from "./base";
 import { type HeldSecret, secretMethods } from "./held-secret";
 

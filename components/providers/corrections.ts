@@ -1,5 +1,4 @@
 import { type EtcdSpec, headlessServiceName, isMoved } from "../../config";
-import { fullName } from "../../manifests";
 import {
   Cluster,
   findSeeded,
@@ -10,7 +9,8 @@ import {
   ownBackupVolume,
   type RecordedObjects,
   tolerate,
-} from "../../rollout";
+} from "../../engine";
+import { fullName } from "../../manifests";
 
 /** Cleanup after a failed install, detected by Identity's `check` because Pulumi does it before Rollout runs. */
 export interface Corrections {

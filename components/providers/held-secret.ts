@@ -1,4 +1,4 @@
-import { type CertificateSecret, claimSecret, markInstance, releaseIssuedSecret, releaseSecret } from "../../rollout";
+import { type CertificateSecret, claimSecret, markInstance, releaseIssuedSecret, releaseSecret } from "../../engine";
 import type { CommonInputs } from "./base";
 import type { ProviderPorts } from "./ports";
 import { aroundChecks, type KubeMethods } from "./read-only";

@@ -1,5 +1,5 @@
 import type { EtcdSpec, HostsAccess } from "../../config";
-import { Cluster, type Ports, reportedVersion, tolerate } from "../../rollout";
+import { Cluster, type Ports, reportedVersion, tolerate } from "../../engine";
 
 export interface VersionInputs {
   spec: EtcdSpec;

@@ -21,8 +21,8 @@ import {
   unknownCost,
   verifyMembership,
   warnOfKnownBugs,
-} from "../../rollout";
-import { Memory, openHosts } from "../../rollout/adapters";
+} from "../../engine";
+import { Memory, openHosts } from "../../engine/adapters";
 import type { LastOperation } from "../state/outputs";
 import { holder } from "./access";
 import { announce } from "./announce";

@@ -1,6 +1,5 @@
 import { randomUUID } from "node:crypto";
 import { CodedError, type EtcdSpec, type Liveness, same } from "../../config";
-import { fullName, ownerText } from "../../manifests";
 import {
   assertOwner,
   assertOwnNamespace,
@@ -22,7 +21,8 @@ import {
   objectsOf,
   reclaimFields,
   shareFields,
-} from "../../rollout";
+} from "../../engine";
+import { fullName, ownerText } from "../../manifests";
 import { renamedText } from "../state/renamed";
 import { holder } from "./access";
 import { isReadOnlyPreview } from "./account";

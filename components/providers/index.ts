@@ -4,7 +4,7 @@ import { guardingMachines } from "./machines/guard";
 import { guardPorts } from "./machines/guard-ports";
 import { portsFor } from "./ports";
 
-export type { ExistingObject, ExistingObjects, RecordedObjects } from "../../rollout";
+export type { ExistingObject, ExistingObjects, RecordedObjects } from "../../engine";
 export type { Connection } from "./connection";
 export const hosts = guardingMachines(hostRollout, guardPorts);
 export const {

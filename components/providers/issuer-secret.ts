@@ -1,5 +1,4 @@
 import { CodedError, changedCaProblems, type IssuerSpec, movedCaProblem, same, withoutCode } from "../../config";
-import { renderOwnedIssuer } from "../../manifests";
 import {
   deletedObjects,
   findExisting,
@@ -8,7 +7,8 @@ import {
   ownIssuerProblems,
   Refusal,
   releaseIssuedSecret,
-} from "../../rollout";
+} from "../../engine";
+import { renderOwnedIssuer } from "../../manifests";
 import { renamedText } from "../state/renamed";
 import { ifKnown, isUnknown } from "./base";
 import type { Connection } from "./connection";

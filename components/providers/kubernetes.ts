@@ -1,5 +1,4 @@
 import { CodedError, headlessServiceName } from "../../config";
-import { renderServices } from "../../manifests";
 import {
   assertCorrectContext,
   Cluster,
@@ -8,7 +7,8 @@ import {
   type Labelling,
   labellingPort,
   tolerate,
-} from "../../rollout";
+} from "../../engine";
+import { renderServices } from "../../manifests";
 import { authentication } from "./authentication";
 import type { AwaitingInputs } from "./base";
 import { type CommonInputs, provider } from "./base";

@@ -1,5 +1,5 @@
 import { CodedError } from "../../config";
-import { differs, type LeafSecret, writeOwnLeaf } from "../../rollout";
+import { differs, type LeafSecret, writeOwnLeaf } from "../../engine";
 import { UNKNOWN } from "./base";
 import { type HeldSecret, secretMethods } from "./held-secret";
 import { awaitValidity } from "./validity";

@@ -1,5 +1,4 @@
 import { CodedError, codedProblem, type EtcdSpec, type LeafAlias, maintainsUsers, same } from "../../config";
-import { finalStage, type KubeObject } from "../../manifests";
 import {
   backupAccountDrift,
   backupNote,
@@ -33,7 +32,8 @@ import {
   trustOutputs,
   verifyFirstStart,
   verifyMembership,
-} from "../../rollout";
+} from "../../engine";
+import { finalStage, type KubeObject } from "../../manifests";
 import type { NearOutages } from "../state/outputs";
 import { configProtectsMigration, holder } from "./access";
 import { type CommonInputs, viewOf } from "./base";

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { type EtcdSpec, migrationMarksName } from "../../config";
+import type { KubePorts } from "../../engine";
 import { labels } from "../../manifests";
-import type { KubePorts } from "../../rollout";
 
 /**
  * Pulumi does not tell a provider why it deletes a resource. So a ConfigMap lists the instances whose deletion means

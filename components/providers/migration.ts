@@ -1,5 +1,5 @@
 import { type EtcdSpec, same } from "../../config";
-import { abortMigration, Cluster, hasVoted } from "../../rollout";
+import { abortMigration, Cluster, hasVoted } from "../../engine";
 import { holder } from "./access";
 import type { CommonInputs, Methods } from "./base";
 import { deleteMarks, mark, readMarks } from "./migration-marks";

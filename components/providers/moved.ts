@@ -1,6 +1,6 @@
 import { diffSpecs, type EtcdSpec, fixedProblems, withoutCode } from "../../config";
+import { Cluster, isVacant, type RecordedObjects, Refusal } from "../../engine";
 import { fullName } from "../../manifests";
-import { Cluster, isVacant, type RecordedObjects, Refusal } from "../../rollout";
 import type { ProviderPorts } from "./ports";
 
 type Place = Pick<EtcdSpec, "name" | "namespace" | "workload">;

@@ -1,4 +1,4 @@
-import { type Named, type Ports, runningUpdate } from "../../rollout";
+import { type Named, type Ports, runningUpdate } from "../../engine";
 import type { Session } from "./session";
 
 /** Warns once per preview. It runs before the checks, which may refuse a cluster that is in the middle of an update. */

@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../config";
-import { Cluster, early, type KubePorts, readAhead } from "../../rollout";
+import { Cluster, early, type KubePorts, readAhead } from "../../engine";
 import {
   EtcdAdapter,
   KubeAdapter,
@@ -10,7 +10,7 @@ import {
   PodForward,
   SystemClock,
   WorkloadEvents,
-} from "../../rollout/adapters";
+} from "../../engine/adapters";
 import { configuredAccess } from "./access";
 import { isReadOnlyPreview } from "./account";
 import { isUnknown, type Viewing } from "./base";

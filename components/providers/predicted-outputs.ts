@@ -1,5 +1,4 @@
 import { certificateName, certificateOf, type EtcdSpec, type LeafAlias, ownCertificates, same } from "../../config";
-import { trustRevision } from "../../manifests";
 import {
   type KubeCluster,
   type LeafTerm,
@@ -7,7 +6,8 @@ import {
   predictTrustExpiry,
   readableLifetimes,
   readBundle,
-} from "../../rollout";
+} from "../../engine";
+import { trustRevision } from "../../manifests";
 
 /*
  * When a resource changes, a preview uses its inputs as its outputs and treats all other outputs as unknown, so

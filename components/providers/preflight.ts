@@ -1,12 +1,6 @@
 import { CodedError, same, withCode } from "../../config";
+import { type ExistingObjects, type LiveWorkload, otherOwners, sharedManagers, type WorkloadPlace } from "../../engine";
 import { OWNER } from "../../manifests";
-import {
-  type ExistingObjects,
-  type LiveWorkload,
-  otherOwners,
-  sharedManagers,
-  type WorkloadPlace,
-} from "../../rollout";
 import { configuredAccess } from "./access";
 import type { CommonInputs } from "./base";
 import type { ProviderPorts } from "./ports";

@@ -1,4 +1,4 @@
-import { readOnlyPorts } from "../../rollout";
+import { readOnlyPorts } from "../../engine";
 import { isReadOnlyPreview } from "./account";
 import type { CommonInputs, Methods } from "./base";
 import type { ProviderPorts } from "./ports";

@@ -1,5 +1,5 @@
 import { wrap, wrapWarning } from "../../config";
-import { doneText, type PlanStep, type ReportPort, type StepReport } from "../../rollout";
+import { doneText, type PlanStep, type ReportPort, type StepReport } from "../../engine";
 import { type LogLine, log } from "./engine-log";
 import { publishPlan, publishProgress, publishStart } from "./step-channel";
 import type { UpdateLog } from "./update-log";

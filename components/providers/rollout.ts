@@ -20,7 +20,7 @@ import {
   withLiveBackupClaim,
   withLiveMigration,
   withoutMember,
-} from "../../rollout";
+} from "../../engine";
 import type { LastOperation, WorkloadChange } from "../state/outputs";
 import { declaredSpec, type RolloutSpec } from "../state/rollout-spec";
 import { holder } from "./access";

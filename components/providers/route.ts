@@ -1,5 +1,5 @@
+import { activeCluster, type ClusterAccess, KubeError } from "../../engine/adapters";
 import { fingerprint } from "../../manifests";
-import { activeCluster, type ClusterAccess, KubeError } from "../../rollout/adapters";
 
 /** An explicit provider of `@pulumi/kubernetes`. A preview does not know the ID of one that Pulumi will create or replace. */
 export interface ProviderRef {

@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../config";
-import type { Findings, HostsPorts, KubePorts, Named, RecordedObjects, TokenWork, UpdateRecord } from "../../rollout";
-import type { Memory } from "../../rollout/adapters";
+import type { Findings, HostsPorts, KubePorts, Named, RecordedObjects, TokenWork, UpdateRecord } from "../../engine";
+import type { Memory } from "../../engine/adapters";
 import type { Connection } from "./connection";
 import type { PredictedOutputs } from "./predicted-outputs";
 import { componentOf, UpdateLog } from "./update-log";

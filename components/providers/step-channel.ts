@@ -1,5 +1,5 @@
 import { channel } from "node:diagnostics_channel";
-import { type PlanStep, rollingRestartsIn, type StepReport } from "../../rollout";
+import { type PlanStep, rollingRestartsIn, type StepReport } from "../../engine";
 
 /** Pulumi gets only text. This channel carries the underlying steps as JSON, for a listener in the same process. */
 const STEPS = channel("pulumi-etcd:steps");

@@ -1,5 +1,4 @@
 import { same, trustBundleName } from "../../config";
-import { trustRevision } from "../../manifests";
 import {
   awaitOwnIssuer,
   Cluster,
@@ -13,7 +12,8 @@ import {
   releaseTrustBundle,
   type TrustRequest,
   withLiveBackupClaim,
-} from "../../rollout";
+} from "../../engine";
+import { trustRevision } from "../../manifests";
 import { holder } from "./access";
 import { announce } from "./announce";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites } from "./base";

@@ -1,5 +1,5 @@
 import { wrap } from "../../config";
-import { doneLines, doneText, type Findings, type PlanStep, Status, type StepReport, sequenceOf } from "../../rollout";
+import { doneLines, doneText, type Findings, type PlanStep, Status, type StepReport, sequenceOf } from "../../engine";
 import { log } from "./engine-log";
 
 /** Matches the URNs of the resources that run steps. They have the same name as their component. */

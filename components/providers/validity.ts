@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { codedProblem } from "../../config";
-import { type Clock, LONGEST_CLOCK_WAIT_MS, Refusal } from "../../rollout";
+import { type Clock, LONGEST_CLOCK_WAIT_MS, Refusal } from "../../engine";
 import { isUnknown } from "./base";
 import type { EngineReport } from "./report";
 

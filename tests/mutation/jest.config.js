@@ -5,5 +5,5 @@ module.exports = {
   rootDir: "../..",
   testEnvironment: "node",
   setupFiles: ["<rootDir>/tests/mutation/compiled.js"],
-  testMatch: ["<rootDir>/tests/unit/rollout/{safety/*,restarts/plan,restarts/decide}.test.ts"],
+  testMatch: ["<rootDir>/tests/unit/engine/{safety/*,restarts/plan,restarts/decide}.test.ts"],
 };

@@ -1,11 +1,11 @@
 /** The code that decides whether a member may stop or lose its data. `make mutate` changes it, and expects a test to fail. */
 module.exports = {
   mutate: [
-    "rollout/members/stop/*.ts",
-    "rollout/data/deletion/*.ts",
-    "rollout/data/{content,ownership,written}.ts",
-    "rollout/members/{health,health-check}.ts",
-    "rollout/restarts/{all-steps,decide,next-step,plan,stages,turns}.ts",
+    "engine/members/stop/*.ts",
+    "engine/data/deletion/*.ts",
+    "engine/data/{content,ownership,written}.ts",
+    "engine/members/{health,health-check}.ts",
+    "engine/restarts/{all-steps,decide,next-step,plan,stages,turns}.ts",
   ],
   testRunner: "jest",
   jest: { configFile: "tests/mutation/jest.config.js" },

@@ -1,6 +1,6 @@
 import "./world/quick";
 import { certificateOf } from "../../config";
-import { certificatesOf } from "../../rollout/x509";
+import { certificatesOf } from "../../engine/x509";
 import { EngineKilled } from "./world";
 import { CA_A, CLIENT_CHANGES, type ClientSchedule, ClientStory } from "./world/client-story";
 import type { Fault } from "./world/faults";

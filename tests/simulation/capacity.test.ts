@@ -1,7 +1,7 @@
 import "./world/hosts/commands";
 import "./world/quick";
 import type { EtcdSpec } from "../../config";
-import { type HostsRequest, previewHosts, previewTrust } from "../../rollout";
+import { type HostsRequest, previewHosts, previewTrust } from "../../engine";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "./world";
 import { HostsScenario } from "./world/hosts/scenario";
 import { preview } from "./world/program";

@@ -1,5 +1,12 @@
 import "./world/quick";
 import { trustBundleName } from "../../config";
+import { Refusal } from "../../engine";
+import { Cluster } from "../../engine/cluster/cluster";
+import { Journal } from "../../engine/cluster/journal";
+import { observe } from "../../engine/cluster/observe";
+import type { Ports } from "../../engine/ports";
+import * as plans from "../../engine/restarts/plan";
+import { RollingRestarter } from "../../engine/restarts/rolling-restart";
 import {
   BRIDGE,
   PLAIN,
@@ -9,13 +16,6 @@ import {
   TLS,
   trustRevision,
 } from "../../manifests";
-import { Refusal } from "../../rollout";
-import { Cluster } from "../../rollout/cluster/cluster";
-import { Journal } from "../../rollout/cluster/journal";
-import { observe } from "../../rollout/cluster/observe";
-import type { Ports } from "../../rollout/ports";
-import * as plans from "../../rollout/restarts/plan";
-import { RollingRestarter } from "../../rollout/restarts/rolling-restart";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "./world";
 
 import { authority } from "./world/leaves";

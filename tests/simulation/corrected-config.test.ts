@@ -1,7 +1,7 @@
 import "./world/quick";
 import fc from "fast-check";
-import { Cluster } from "../../rollout/cluster";
-import { refuseUnhealthy } from "../../rollout/restarts";
+import { Cluster } from "../../engine/cluster";
+import { refuseUnhealthy } from "../../engine/restarts";
 import { killEverywhere, plainSpec, Scenario, tlsSpec } from "./world";
 import { crashFaulty, MISTAKES, needMemory } from "./world/mistakes";
 import { searchParameters, THINNING } from "./world/search";

@@ -1,7 +1,7 @@
 import "./world/quick";
 import { ledgerName } from "../../config";
-import { Proof } from "../../rollout/operations/restore/proof";
-import { DataRestore } from "../../rollout/operations/restore/restore";
+import { Proof } from "../../engine/operations/restore/proof";
+import { DataRestore } from "../../engine/operations/restore/restore";
 import { NO_REQUEST, Stack } from "./world/data";
 
 /** Each promise about data is broken once, by taking a precaution out of the engine. */

@@ -1,6 +1,6 @@
 import "./world/quick";
 import fc from "fast-check";
-import { Cluster, Failure } from "../../rollout";
+import { Cluster, Failure } from "../../engine";
 import { killEverywhere, plainSpec, Scenario } from "./world";
 import { FIRST_MISTAKES, MISTAKES } from "./world/mistakes";
 import { preview as previewOnly } from "./world/program";

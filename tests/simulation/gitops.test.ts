@@ -4,7 +4,7 @@ import { reworded } from "../../commands/update/wording";
 import { parseSpec } from "../../config";
 import { readLock } from "../../construct/lock-file";
 import { renderLocked } from "../../construct/locked-cluster";
-import { failureText } from "../../rollout";
+import { failureText } from "../../engine";
 import { killEverywhere, Scenario } from "./world";
 import { BASE, GitOpsStory } from "./world/gitops";
 import { QUICK_STRIDE } from "./world/killed";

@@ -1,7 +1,7 @@
 import "./world/quick";
 import type { EtcdSpec } from "../../config";
-import { Cluster, observe } from "../../rollout/cluster";
-import { Failure } from "../../rollout/ports";
+import { Cluster, observe } from "../../engine/cluster";
+import { Failure } from "../../engine/ports";
 import { EngineKilled, type Fault, killEverywhere, ownCaSpec, plainSpec, Scenario, tlsSpec } from "./world";
 import { QUICK_STRIDE } from "./world/killed";
 import { override } from "./world/override";

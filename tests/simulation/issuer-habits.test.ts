@@ -1,6 +1,6 @@
 import "./world/quick";
 import type { EtcdSpec } from "../../config";
-import { FatalError } from "../../rollout/cluster/wait";
+import { FatalError } from "../../engine/cluster/wait";
 import { plainSpec, Scenario, tlsSpec } from "./world";
 import type { Habits } from "./world/habits";
 import { authority, type LeafWish } from "./world/leaves";

@@ -1,6 +1,6 @@
 import "./world/hosts/commands";
 import "./world/quick";
-import { certificatesOf, chainsTo } from "../../rollout/x509";
+import { certificatesOf, chainsTo } from "../../engine/x509";
 import { type HostGoal, HostsScenario } from "./world/hosts/scenario";
 import { killEverywhere, QUICK_STRIDE } from "./world/killed";
 import { authority } from "./world/leaves";

@@ -1,47 +1,47 @@
 import "./world/quick";
 import fc from "fast-check";
-import * as certificates from "../../rollout/certificates/issued";
-import * as placeholders from "../../rollout/certificates/placeholders";
-import * as serving from "../../rollout/certificates/served";
-import type { Cluster } from "../../rollout/cluster/cluster";
-import * as gates from "../../rollout/members/health";
-import * as links from "../../rollout/members/links";
-import * as stages from "../../rollout/restarts/stages";
-import * as turns from "../../rollout/restarts/turns";
-import * as bundles from "../../rollout/x509/trust";
+import * as certificates from "../../engine/certificates/issued";
+import * as placeholders from "../../engine/certificates/placeholders";
+import * as serving from "../../engine/certificates/served";
+import type { Cluster } from "../../engine/cluster/cluster";
+import * as gates from "../../engine/members/health";
+import * as links from "../../engine/members/links";
+import * as stages from "../../engine/restarts/stages";
+import * as turns from "../../engine/restarts/turns";
+import * as bundles from "../../engine/x509/trust";
 import { type Change, live, type Schedule, schedule } from "./world";
 
 // As plain objects, so that one function of them can be taken out.
-jest.mock("../../rollout/restarts/stages", () => ({
-  ...jest.requireActual("../../rollout/restarts/stages"),
+jest.mock("../../engine/restarts/stages", () => ({
+  ...jest.requireActual("../../engine/restarts/stages"),
   __esModule: true,
 }));
-jest.mock("../../rollout/members/health", () => ({
-  ...jest.requireActual("../../rollout/members/health"),
+jest.mock("../../engine/members/health", () => ({
+  ...jest.requireActual("../../engine/members/health"),
   __esModule: true,
 }));
-jest.mock("../../rollout/members/links", () => ({
-  ...jest.requireActual("../../rollout/members/links"),
+jest.mock("../../engine/members/links", () => ({
+  ...jest.requireActual("../../engine/members/links"),
   __esModule: true,
 }));
-jest.mock("../../rollout/restarts/turns", () => ({
-  ...jest.requireActual("../../rollout/restarts/turns"),
+jest.mock("../../engine/restarts/turns", () => ({
+  ...jest.requireActual("../../engine/restarts/turns"),
   __esModule: true,
 }));
-jest.mock("../../rollout/certificates/placeholders", () => ({
-  ...jest.requireActual("../../rollout/certificates/placeholders"),
+jest.mock("../../engine/certificates/placeholders", () => ({
+  ...jest.requireActual("../../engine/certificates/placeholders"),
   __esModule: true,
 }));
-jest.mock("../../rollout/certificates/served", () => ({
-  ...jest.requireActual("../../rollout/certificates/served"),
+jest.mock("../../engine/certificates/served", () => ({
+  ...jest.requireActual("../../engine/certificates/served"),
   __esModule: true,
 }));
-jest.mock("../../rollout/certificates/issued", () => ({
-  ...jest.requireActual("../../rollout/certificates/issued"),
+jest.mock("../../engine/certificates/issued", () => ({
+  ...jest.requireActual("../../engine/certificates/issued"),
   __esModule: true,
 }));
-jest.mock("../../rollout/x509/trust", () => ({
-  ...jest.requireActual("../../rollout/x509/trust"),
+jest.mock("../../engine/x509/trust", () => ({
+  ...jest.requireActual("../../engine/x509/trust"),
   __esModule: true,
 }));
 

@@ -1,6 +1,6 @@
 import "./world/quick";
 import type { EtcdSpec } from "../../config";
-import { previewRollout } from "../../rollout";
+import { previewRollout } from "../../engine";
 import { type Fault, killEverywhere, OWNER, ownCaSpec, plainSpec, Scenario, tlsSpec } from "./world";
 import { QUICK_STRIDE } from "./world/killed";
 import { searchVolumes } from "./world/search";

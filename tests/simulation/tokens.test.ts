@@ -1,5 +1,5 @@
 import "./world/quick";
-import { previewRollout } from "../../rollout";
+import { previewRollout } from "../../engine";
 import { killEverywhere, plainSpec } from "./world";
 import { CA_B } from "./world/client-story";
 import { Stack } from "./world/data";

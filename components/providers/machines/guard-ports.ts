@@ -1,5 +1,5 @@
 import { lookup } from "node:dns";
-import { openHosts } from "../../../rollout/adapters";
+import { openHosts } from "../../../engine/adapters";
 import { exportState } from "../../state/exported";
 import { fromWire } from "../../state/wire";
 import { engineAddress } from "../engine-connection";

@@ -1,5 +1,5 @@
 import type { CodedProblem } from "../../../config";
-import { ANY_FAILURE, failureText, Refusal, tolerate } from "../../../rollout";
+import { ANY_FAILURE, failureText, Refusal, tolerate } from "../../../engine";
 import { appliesNothing } from "../../state/cli-command";
 import { markerOf } from "../../state/machines";
 import { fromWire } from "../../state/wire";

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { codedProblem, type EtcdSpec } from "../../../config";
-import { ANY_FAILURE, Cluster, expected, Refusal } from "../../../rollout";
+import { ANY_FAILURE, Cluster, expected, Refusal } from "../../../engine";
 import { type Machine, partsOf } from "../../state/machines";
 import { hostsIn, identitiesOf } from "./identities";
 import { canSpareOne, type GuardedInputs, type GuardPorts, namesOf } from "./inputs";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { certificatesOf } from "../../../rollout/x509";
+import { certificatesOf } from "../../../engine/x509";
 import { findEtcd } from "../../integration/adapters/etcd/etcd-process";
 import { describeWithMachines, Machine } from "../systemd/machine";
 import { ConfigMaps } from "./config-maps";

@@ -1,4 +1,4 @@
-import { Cluster, destroyHosts, type HostsPorts, verifyMembership } from "../../../rollout";
+import { Cluster, destroyHosts, type HostsPorts, verifyMembership } from "../../../engine";
 import { TestAuthority } from "../../integration/adapters/etcd/tls-material";
 import { HostsCluster } from "./cluster";
 import { handMadeUnit, setUpByHand } from "./hand-made";

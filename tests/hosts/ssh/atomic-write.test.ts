@@ -2,8 +2,8 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { putTogether } from "../../../engine/adapters/hosts/atomic-write";
 import { PUT, shellScript } from "../../../manifests";
-import { putTogether } from "../../../rollout/adapters/hosts/atomic-write";
 
 let folder: string;
 

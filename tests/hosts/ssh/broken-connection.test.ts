@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { Client } from "ssh2";
-import { Ssh } from "../../../rollout/adapters/hosts/ssh";
+import { Ssh } from "../../../engine/adapters/hosts/ssh";
 import { describeWithHosts, TestHost } from "./test-host";
 
 jest.setTimeout(30_000);

@@ -8,8 +8,8 @@ import {
   type Outcome,
   type Preview,
   previewHosts,
-} from "../../../rollout";
-import { openHosts } from "../../../rollout/adapters/hosts";
+} from "../../../engine";
+import { openHosts } from "../../../engine/adapters/hosts";
 import type { Leaf, TestAuthority } from "../../integration/adapters/etcd/tls-material";
 import { recordedRestartDifference } from "../../previewed-restarts";
 

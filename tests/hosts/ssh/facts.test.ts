@@ -1,5 +1,5 @@
-import { readFacts } from "../../../rollout/adapters/hosts/facts";
-import type { Host } from "../../../rollout/adapters/hosts/host";
+import { readFacts } from "../../../engine/adapters/hosts/facts";
+import type { Host } from "../../../engine/adapters/hosts/host";
 
 /** The first two frames of a log, in hexadecimal: the checksum, then the IDs. */
 const CHECKSUM = "04000000000000840804100000000000";

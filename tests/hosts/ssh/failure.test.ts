@@ -1,4 +1,4 @@
-import { describeFailure } from "../../../rollout/adapters/hosts/failure";
+import { describeFailure } from "../../../engine/adapters/hosts/failure";
 
 const UNRESOLVED = "sudo: unable to resolve host etcd-0: Temporary failure in name resolution\n";
 

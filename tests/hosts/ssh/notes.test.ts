@@ -1,4 +1,4 @@
-import { NotesFiles } from "../../../rollout/adapters/hosts/notes";
+import { NotesFiles } from "../../../engine/adapters/hosts/notes";
 
 function notesOn(copies, inLease) {
   const hosts = copies.map((_, i) => ({

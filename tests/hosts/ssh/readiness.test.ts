@@ -1,4 +1,4 @@
-import { Readiness } from "../../../rollout/adapters/hosts/readiness";
+import { Readiness } from "../../../engine/adapters/hosts/readiness";
 
 /** A member that knows a leader from `leaderAt` on, in virtual time. */
 function member(leaderAt) {

@@ -1,4 +1,4 @@
-import { Cluster, type HostsRequest, verifyMembership } from "../../../rollout";
+import { Cluster, type HostsRequest, verifyMembership } from "../../../engine";
 import { type Leaf, TestAuthority } from "../../integration/adapters/etcd/tls-material";
 import { HostsCluster } from "./cluster";
 import { describeWithHosts, type TestHost, testHosts } from "./test-host";

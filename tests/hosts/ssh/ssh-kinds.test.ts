@@ -2,7 +2,7 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { HostAccess } from "../../../config/types";
-import { Ssh } from "../../../rollout/adapters/hosts/ssh";
+import { Ssh } from "../../../engine/adapters/hosts/ssh";
 import { eventually, kill } from "../../integration/adapters/etcd/etcd-process";
 import { HostsCluster } from "./cluster";
 import { describeWithHosts, findSshProgram, keyPair, TestHost, testHosts } from "./test-host";

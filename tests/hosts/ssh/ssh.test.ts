@@ -6,8 +6,8 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import type { HostAccess } from "../../../config/types";
-import { HostError } from "../../../rollout/adapters/hosts/host-error";
-import { Ssh } from "../../../rollout/adapters/hosts/ssh";
+import { HostError } from "../../../engine/adapters/hosts/host-error";
+import { Ssh } from "../../../engine/adapters/hosts/ssh";
 import { eventually } from "../../integration/adapters/etcd/etcd-process";
 import { describeWithHosts, findSshProgram, keyPair, TestHost } from "./test-host";
 

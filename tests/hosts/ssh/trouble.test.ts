@@ -1,10 +1,10 @@
 import type { HostsSpec } from "../../../config/types";
-import { Host } from "../../../rollout/adapters/hosts/host";
-import { SECTION } from "../../../rollout/adapters/hosts/scripts";
-import type { Ssh } from "../../../rollout/adapters/hosts/ssh";
-import { Cluster } from "../../../rollout/cluster";
-import { withAdvice } from "../../../rollout/data";
-import type { LivePod } from "../../../rollout/ports";
+import { Host } from "../../../engine/adapters/hosts/host";
+import { SECTION } from "../../../engine/adapters/hosts/scripts";
+import type { Ssh } from "../../../engine/adapters/hosts/ssh";
+import { Cluster } from "../../../engine/cluster";
+import { withAdvice } from "../../../engine/data";
+import type { LivePod } from "../../../engine/ports";
 
 const place = { name: "etcd-0", address: "10.0.0.1", listenAddress: "10.0.0.1" };
 const hosts: HostsSpec = {

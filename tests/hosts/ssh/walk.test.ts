@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { get } from "node:https";
 import { dirname, join } from "node:path";
-import { Cluster, inspectMembership, Refusal, verifyMembership } from "../../../rollout";
+import { Cluster, inspectMembership, Refusal, verifyMembership } from "../../../engine";
 import { findEtcd } from "../../integration/adapters/etcd/etcd-process";
 import { type Leaf, TestAuthority } from "../../integration/adapters/etcd/tls-material";
 import { HostsCluster } from "./cluster";

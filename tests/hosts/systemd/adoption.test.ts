@@ -1,6 +1,6 @@
 import { copyFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { Cluster, verifyMembership } from "../../../rollout";
+import { Cluster, verifyMembership } from "../../../engine";
 import { findEtcd } from "../../integration/adapters/etcd/etcd-process";
 import { TestAuthority } from "../../integration/adapters/etcd/tls-material";
 import { HostsCluster } from "../ssh/cluster";

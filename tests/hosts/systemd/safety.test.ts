@@ -1,4 +1,4 @@
-import { carryOutHosts } from "../../../rollout";
+import { carryOutHosts } from "../../../engine";
 import { HostsCluster } from "../ssh/cluster";
 import { describeWithMachines, machines } from "./machine";
 

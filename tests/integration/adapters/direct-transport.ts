@@ -1,7 +1,7 @@
 import { createConnection } from "node:net";
 import type { Duplex } from "node:stream";
-import { type Transport, TransportError } from "../../../rollout/adapters";
-import type { PodAddress } from "../../../rollout/ports";
+import { type Transport, TransportError } from "../../../engine/adapters";
+import type { PodAddress } from "../../../engine/ports";
 
 /** Dials members directly, without a port-forward. */
 export class DirectTransport implements Transport {

@@ -1,4 +1,4 @@
-import { Failure } from "../../../rollout/ports";
+import { Failure } from "../../../engine/ports";
 import { needMemory } from "../world/mistakes";
 import { quota } from "./data";
 import { issuer, memory, type Operator, RESTART, type Stories } from "./operator";

@@ -1,4 +1,4 @@
-import { type AccountChange, type Accounts, Failure } from "../../../rollout/ports";
+import { type AccountChange, type Accounts, Failure } from "../../../engine/ports";
 import type { Content } from "./data/content";
 
 /** The users and roles of etcd's own authentication: the same on every member. */

@@ -1,6 +1,6 @@
+import { Failure, type LiveIssuer } from "../../../engine/ports";
+import { subjectAltNames } from "../../../engine/x509/certificate";
 import type { KubeObject, ObjectMeta } from "../../../manifests";
-import { Failure, type LiveIssuer } from "../../../rollout/ports";
-import { subjectAltNames } from "../../../rollout/x509/certificate";
 import { frozen } from "./frozen";
 import { givenCa, type Habits } from "./habits";
 import { authority, casOfLeaf, issue, type LeafWish, noteCa } from "./leaves";

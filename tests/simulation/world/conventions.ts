@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
+import type { MetadataPatch } from "../../../engine/ports";
 import { type KubeObject, recordedClaimMetadata } from "../../../manifests";
-import type { MetadataPatch } from "../../../rollout/ports";
 import { frozen } from "./frozen";
 import type { World } from "./world";
 

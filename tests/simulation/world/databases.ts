@@ -1,4 +1,4 @@
-import { Failure, type MemberStorage } from "../../../rollout/ports";
+import { Failure, type MemberStorage } from "../../../engine/ports";
 import type { Content } from "./data/content";
 import type { EtcdProcess, RaftMember } from "./raft";
 import type { World } from "./world";

@@ -1,5 +1,5 @@
 import { minorOf } from "../../../config";
-import { statusErrors } from "../../../rollout/adapters/etcd/status-errors";
+import { statusErrors } from "../../../engine/adapters/etcd/status-errors";
 import {
   type AccountChange,
   type Authentication,
@@ -10,8 +10,8 @@ import {
   type MemberAddress,
   type MemberVersions,
   type PodAddress,
-} from "../../../rollout/ports";
-import { subjectAltNames } from "../../../rollout/x509/certificate";
+} from "../../../engine/ports";
+import { subjectAltNames } from "../../../engine/x509/certificate";
 import { accepts } from "./leaves";
 import type { EtcdProcess, RaftMember } from "./raft";
 import type { World } from "./world";

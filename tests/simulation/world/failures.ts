@@ -1,4 +1,4 @@
-import { failureText } from "../../../rollout";
+import { failureText } from "../../../engine";
 import { EngineKilled } from "./faults";
 import type { Invariants } from "./invariants";
 

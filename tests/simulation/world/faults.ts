@@ -1,6 +1,6 @@
+import { recordedText } from "../../../engine/plan";
+import { type EtcdPort, Failure, type KubePort, type Ports, type ReportPort } from "../../../engine/ports";
 import type { KubeObject } from "../../../manifests";
-import { recordedText } from "../../../rollout/plan";
-import { type EtcdPort, Failure, type KubePort, type Ports, type ReportPort } from "../../../rollout/ports";
 import { Disturbances, type FaultKind } from "./disturbances";
 import { SimulatedEtcd } from "./etcd-port";
 import type { Invariants } from "./invariants";

@@ -1,6 +1,6 @@
 import { minorOf, recoveryClaimNames } from "../../../config";
+import type { LiveWorkload } from "../../../engine/ports";
 import type { KubeObject } from "../../../manifests";
-import type { LiveWorkload } from "../../../rollout/ports";
 import type { RaftMember } from "./raft";
 import type { World } from "./world";
 

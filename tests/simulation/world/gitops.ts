@@ -6,8 +6,8 @@ import { bundleCopyName, parseSpec, peerUrl, trustBundleName } from "../../../co
 import { readLock, writeLock } from "../../../construct/lock-file";
 import { renderLocked, wantedConfig } from "../../../construct/locked-cluster";
 import { renderSettled } from "../../../construct/objects";
+import { displayText, FatalError } from "../../../engine";
 import { closedBootstrap, finalStage, objectKey } from "../../../manifests";
-import { displayText, FatalError } from "../../../rollout";
 import { EngineKilled } from "./faults";
 import { provideSecrets } from "./given";
 import { SimulatedKube } from "./kube-port";

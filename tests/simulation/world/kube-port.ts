@@ -1,6 +1,5 @@
 import type { EtcdSpec } from "../../../config";
-import { type KubeObject, labels } from "../../../manifests";
-import { listed } from "../../../rollout/adapters/kubernetes/listed";
+import { listed } from "../../../engine/adapters/kubernetes/listed";
 import {
   type ApplyOptions,
   Failure,
@@ -8,7 +7,8 @@ import {
   type ManagedFields,
   type MetadataPatch,
   type RbacPermission,
-} from "../../../rollout/ports";
+} from "../../../engine/ports";
+import { type KubeObject, labels } from "../../../manifests";
 import type { CertificateObject } from "./cert-manager";
 import { assertConventions, patchedMetadata } from "./conventions";
 import { frozen } from "./frozen";

@@ -1,6 +1,6 @@
 import { quantityValue } from "../../../config";
-import { podFailure } from "../../../rollout/adapters/kubernetes/pod-failure";
-import type { StartFailure } from "../../../rollout/ports";
+import { podFailure } from "../../../engine/adapters/kubernetes/pod-failure";
+import type { StartFailure } from "../../../engine/ports";
 import { ABSENT_CLASS, WRONG_DOMAIN } from "./founding";
 import type { Pod } from "./pods";
 import type { World } from "./world";

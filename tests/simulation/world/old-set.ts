@@ -1,6 +1,6 @@
+import type { LivePod, LiveWorkload } from "../../../engine/ports";
 import type { KubeObject } from "../../../manifests";
 import { PLAIN } from "../../../manifests";
-import type { LivePod, LiveWorkload } from "../../../rollout/ports";
 import { authority, issue } from "./leaves";
 import type { RaftMember } from "./raft";
 import { BEGINNING } from "./timeline";

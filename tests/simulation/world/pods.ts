@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
+import { exitCause } from "../../../engine/adapters/exit-reason";
+import { missingIn } from "../../../engine/adapters/kubernetes/pod";
+import { Failure, type LivePod, type LiveWorkload } from "../../../engine/ports";
 import { type KubeObject, TRUST_BUNDLE_KEY } from "../../../manifests";
-import { exitCause } from "../../../rollout/adapters/exit-reason";
-import { missingIn } from "../../../rollout/adapters/kubernetes/pod";
-import { Failure, type LivePod, type LiveWorkload } from "../../../rollout/ports";
 import { frozen } from "./frozen";
 import { failureOf } from "./mistakes";
 import { NODE } from "./room";

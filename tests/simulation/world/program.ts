@@ -8,6 +8,8 @@ import {
   maintainsUsers,
   ownCertificates,
 } from "../../../config";
+import type { Ports, RestartRecord } from "../../../engine";
+import type { Cost } from "../../../engine/plan/cost";
 import {
   finalStage,
   fingerprint,
@@ -16,8 +18,6 @@ import {
   renderCertificates,
   renderWorkload,
 } from "../../../manifests";
-import type { Ports, RestartRecord } from "../../../rollout";
-import type { Cost } from "../../../rollout/plan/cost";
 import { OwnCa } from "./own-ca";
 import { declareIssuer, dropIssuers } from "./own-issuer";
 import { Deployment, DynamicState } from "./pulumi";

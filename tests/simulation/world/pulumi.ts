@@ -1,7 +1,7 @@
 import { UNKNOWN } from "../../../components/providers/base";
 import { kubernetesProviders } from "../../../components/providers/kubernetes";
 import { fromWire, toWire } from "../../../components/state/wire";
-import { type Ports, Refusal } from "../../../rollout";
+import { type Ports, Refusal } from "../../../engine";
 import { frozen } from "./frozen";
 
 type Providers = ReturnType<typeof kubernetesProviders>;

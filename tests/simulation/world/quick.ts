@@ -22,7 +22,7 @@ jest.mock("../../../manifests/hosts/unit", () =>
     "annotationsIn",
   ]),
 );
-jest.mock("../../../rollout/x509/certificate", () => {
+jest.mock("../../../engine/x509/certificate", () => {
   const pure = [
     "anchorsOf",
     "certificatesOf",
@@ -33,10 +33,10 @@ jest.mock("../../../rollout/x509/certificate", () => {
     "readProfile",
     "subjectAltNames",
   ];
-  return require("./memoized").memoized(jest.requireActual("../../../rollout/x509/certificate"), pure);
+  return require("./memoized").memoized(jest.requireActual("../../../engine/x509/certificate"), pure);
 });
-jest.mock("../../../rollout/sources/given-files", () => {
-  const actual = jest.requireActual("../../../rollout/sources/given-files");
+jest.mock("../../../engine/sources/given-files", () => {
+  const actual = jest.requireActual("../../../engine/sources/given-files");
   const { givenFiles } = require("./memoized").memoized(actual, ["givenFiles"]);
   // It reads only the data, which a new version of the Secret often has in common with the last.
   return { ...actual, givenFiles: (secret) => givenFiles({ data: { ...secret?.data } }) };

@@ -1,7 +1,7 @@
 import { clientUrl, type EtcdSpec, memberName, peerUrl, remembered } from "../../../config";
+import { Failure } from "../../../engine/ports";
+import { subjectAltNames } from "../../../engine/x509/certificate";
 import type { Stage } from "../../../manifests";
-import { Failure } from "../../../rollout/ports";
-import { subjectAltNames } from "../../../rollout/x509/certificate";
 import type { Network } from "./network";
 import type { Durations } from "./timeline";
 import { ClusterVersions, type MemberVersion, type VersionedData } from "./versions";

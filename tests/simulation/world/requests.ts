@@ -1,5 +1,5 @@
 import { type EtcdSpec, ledgerName } from "../../../config";
-import { anew, entryFor, type Ledger, requestOf } from "../../../rollout/requests";
+import { anew, entryFor, type Ledger, requestOf } from "../../../engine/requests";
 import type { World } from "./world";
 
 export function ledgerOf({ configMaps, spec }: World): Ledger {

@@ -1,5 +1,5 @@
+import { KubeError } from "../../../engine/adapters/kubernetes/error";
 import type { KubeObject } from "../../../manifests";
-import { KubeError } from "../../../rollout/adapters/kubernetes/error";
 import type { World } from "./world";
 
 export const NODE = "node";

@@ -8,6 +8,8 @@ import {
   quantityValue,
   trustBundleName,
 } from "../../../config";
+import { DeadlineError, type Ports, Refusal } from "../../../engine";
+import { certificatesOf } from "../../../engine/x509/certificate";
 import {
   closedBootstrap,
   finalStage,
@@ -17,8 +19,6 @@ import {
   stageOf,
   trustRevision,
 } from "../../../manifests";
-import { DeadlineError, type Ports, Refusal } from "../../../rollout";
-import { certificatesOf } from "../../../rollout/x509/certificate";
 import { checkCode } from "./failures";
 import { EngineKilled, type Fault, Faults } from "./faults";
 import { isGiven, provideSecrets } from "./given";

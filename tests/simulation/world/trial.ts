@@ -5,7 +5,7 @@ import type {
   MemberAddress,
   MemberStorage,
   PodAddress,
-} from "../../../rollout/ports";
+} from "../../../engine/ports";
 import { SimulatedAccounts } from "./accounts";
 import type { Content } from "./data/content";
 import type { World } from "./world";

@@ -1,4 +1,4 @@
-import { certificatesOf } from "../../../rollout/x509/certificate";
+import { certificatesOf } from "../../../engine/x509/certificate";
 
 interface Validity {
   from: number;

@@ -1,5 +1,5 @@
 import { isNewerMinor, type Minor, minorOf, minorsBetween, nextMinor } from "../../../config";
-import { Failure } from "../../../rollout/ports";
+import { Failure } from "../../../engine/ports";
 import type { EtcdProcess, Raft, RaftMember } from "./raft";
 import type { Durations } from "./timeline";
 

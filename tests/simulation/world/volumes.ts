@@ -1,8 +1,8 @@
 import { memberName, quantityValue, recoveryClaimNames } from "../../../config";
+import { templateStorage } from "../../../engine/cluster";
+import { PEER_SCHEME } from "../../../engine/data/volumes";
+import { Failure } from "../../../engine/ports";
 import { COMPONENT, DATA_VOLUME, type KubeObject, memberSelector } from "../../../manifests";
-import { templateStorage } from "../../../rollout/cluster";
-import { PEER_SCHEME } from "../../../rollout/data/volumes";
-import { Failure } from "../../../rollout/ports";
 import type { Content } from "./data/content";
 import { ABSENT_CLASS } from "./founding";
 import type { RaftMember } from "./raft";

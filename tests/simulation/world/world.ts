@@ -1,6 +1,6 @@
 import { bootstrapName, type EtcdSpec, memberName } from "../../../config";
+import type { WorkloadEvent } from "../../../engine/ports";
 import { type KubeObject, PLAIN, stageOf } from "../../../manifests";
-import type { WorkloadEvent } from "../../../rollout/ports";
 import { SimulatedAccounts } from "./accounts";
 import { CertManager } from "./cert-manager";
 import { Clients } from "./clients";

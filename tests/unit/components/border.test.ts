@@ -3,9 +3,9 @@ import { assertSameCluster, WrongGuess } from "../../../components/providers/con
 import { lastRun } from "../../../components/providers/last-run";
 import { Command } from "../../../components/providers/session";
 import { toWire } from "../../../components/state/wire";
+import type { Ports } from "../../../engine";
+import { joinHalves, summarizePlan, summaryLines } from "../../../engine";
 import { finalStage } from "../../../manifests";
-import type { Ports } from "../../../rollout";
-import { joinHalves, summarizePlan, summaryLines } from "../../../rollout";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../simulation/world";
 import { override } from "../../simulation/world/override";
 

@@ -2,8 +2,8 @@ import { identity } from "../../../components/providers/identity";
 import { issuerSecret } from "../../../components/providers/issuer-secret";
 import { Command } from "../../../components/providers/session";
 import { parseIssuer, parseSpec } from "../../../config";
+import { objectsOf } from "../../../engine";
 import { objectKey, renderOwnedIssuer } from "../../../manifests";
-import { objectsOf } from "../../../rollout";
 
 const { spec } = parseSpec({ backup: { schedule: "@daily" } });
 const issuer = parseIssuer("shop", { namespace: "etcd" }).spec;

@@ -2,13 +2,13 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { membership, rollout } from "../../../components/providers";
 import { toWire } from "../../../components/state/wire";
-import { provesAbsence } from "../../../rollout/adapters/kubernetes/absence";
+import { provesAbsence } from "../../../engine/adapters/kubernetes/absence";
 import { FakeApiServer, failure, type Reply } from "../../integration/adapters/kubernetes/fake-api-server";
 import { plainSpec } from "../../simulation/world/specs";
 
 // An API server gets seconds to come back. Here it gets one.
-jest.mock("../../../rollout/adapters/kubernetes/absence", () => {
-  const actual = jest.requireActual("../../../rollout/adapters/kubernetes/absence");
+jest.mock("../../../engine/adapters/kubernetes/absence", () => {
+  const actual = jest.requireActual("../../../engine/adapters/kubernetes/absence");
   return { ...actual, isAbsent: (server: object) => actual.isAbsent(server, 1000) };
 });
 

@@ -1,7 +1,7 @@
 import { certificateSecret, leafSecret, rollout, trustBundle } from "../../../components/providers";
 import { toWire } from "../../../components/state/wire";
 import { trustBundleName } from "../../../config";
-import type { Ports } from "../../../rollout";
+import type { Ports } from "../../../engine";
 import { OWNER, Scenario, tlsSpec } from "../../simulation/world";
 
 let ports: Ports;

@@ -6,7 +6,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, EtcdHosts, EtcdIssuer } from "../../../components";
 import { loggingSdks } from "../../../components/resources/logging-sdks";
-import { TemporaryCa } from "../../../rollout/x509/temporary-ca";
+import { TemporaryCa } from "../../../engine/x509/temporary-ca";
 import { CA_A } from "../manifests/pem";
 
 // Jest's `require.cache` cannot be written, so the cases say which files are loaded.

@@ -1,5 +1,5 @@
 import "../../simulation/world/quick";
-import { Failure } from "../../../rollout/ports";
+import { Failure } from "../../../engine/ports";
 import { Scenario, tlsSpec } from "../../simulation/world";
 import { Deployment } from "../../simulation/world/pulumi";
 

@@ -1,6 +1,6 @@
 import "../../simulation/world/quick";
 import "../../simulation/world/hosts/commands";
-import { runningUpdate, withLease } from "../../../rollout/cluster";
+import { runningUpdate, withLease } from "../../../engine/cluster";
 import { plainSpec, Scenario, tlsSpec } from "../../simulation/world";
 import { HostsScenario } from "../../simulation/world/hosts/scenario";
 import { preview } from "../../simulation/world/program";

@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../../config";
 import { wrap, wrapWarning } from "../../../config";
-import { summarizePlan, summaryLines } from "../../../rollout";
-import { displayText } from "../../../rollout/plan";
+import { summarizePlan, summaryLines } from "../../../engine";
+import { displayText } from "../../../engine/plan";
 import { plainSpec, Scenario, tlsSpec } from "../../simulation/world";
 import { up } from "../../simulation/world/program";
 

@@ -4,7 +4,7 @@ import { provider } from "../../../components/providers/base";
 import { endWithEngine } from "../../../components/providers/engine-connection";
 import { fromWire, toWire } from "../../../components/state/wire";
 import { parseSpec, same } from "../../../config";
-import { Refusal } from "../../../rollout";
+import { Refusal } from "../../../engine";
 
 const TLS = { issuerRef: { kind: "ClusterIssuer", name: "ca-a" } };
 const spec = (raw: Record<string, unknown> = {}) => parseSpec({ tls: TLS, ...raw }).spec;

@@ -18,14 +18,14 @@ jest.mock("../../../components/providers/ports", () => ({
   },
 }));
 
-jest.mock("../../../rollout/adapters", () => ({
+jest.mock("../../../engine/adapters", () => ({
   openHosts: () => {
     throw new Error("the update would access the hosts");
   },
 }));
 
 // The members run the release of the last update.
-jest.mock("../../../rollout/restarts/running-version", () => ({
+jest.mock("../../../engine/restarts/running-version", () => ({
   reportedVersion: async ({ spec }) => spec.version,
 }));
 

@@ -7,7 +7,7 @@ import { EngineReport } from "../../../components/providers/report";
 import { Command } from "../../../components/providers/session";
 import { componentOf, UpdateLog } from "../../../components/providers/update-log";
 import { toWire } from "../../../components/state/wire";
-import { dueOnHosts, dueSentence, printWarnings } from "../../../rollout";
+import { dueOnHosts, dueSentence, printWarnings } from "../../../engine";
 
 jest.mock("../../../components/providers/engine-log");
 beforeEach(() => log.mockClear());

@@ -1,7 +1,7 @@
 import { planRestarts } from "../../../commands/synth/walk";
 import { accessAfter, changeLines, classify, parseHosts, parsePreviousSpec, parseSpec } from "../../../config";
 import { asYaml, settledObjects } from "../../../construct/objects";
-import { summarizePlan, summaryLines } from "../../../rollout";
+import { summarizePlan, summaryLines } from "../../../engine";
 import { problemsOf } from "./problems-of";
 
 const specOf = (config) => parseSpec({ defaults: 2, ...config }).spec;

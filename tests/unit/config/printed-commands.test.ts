@@ -7,7 +7,7 @@ const ROOT = join(__dirname, "../../..");
 
 /** These write scripts for hosts, Markdown with blocks of code, or source code. */
 const NO_MESSAGES =
-  /^rollout\/adapters\/hosts\/(.*scripts|host|adoption\/running)\.ts$|^commands\/synth\/instructions|^config\/generate/;
+  /^engine\/adapters\/hosts\/(.*scripts|host|adoption\/running)\.ts$|^commands\/synth\/instructions|^config\/generate/;
 
 /** A program followed by one of these words is the subject of a sentence, and a plain `pulumi up` is a name. */
 const PROSE =
@@ -37,7 +37,7 @@ function faultsOf(text: string): string[] {
   return [...(loose ? [`it is not in backticks: ${loose[0]}`] : []), ...faults];
 }
 
-const messages = ["config", "rollout", "components", "construct", "commands"]
+const messages = ["config", "engine", "components", "construct", "commands"]
   .flatMap((folder) => readdirSync(join(ROOT, folder), { recursive: true }).map((name) => `${folder}/${name}`))
   .filter((file) => file.endsWith(".ts") && !NO_MESSAGES.test(file))
   .flatMap((file) => {

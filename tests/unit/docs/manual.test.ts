@@ -8,7 +8,7 @@ const files = (pattern: string) => globSync(pattern, { cwd: ROOT });
 const found = (text: string, pattern: RegExp) => [...new Set([...text.matchAll(pattern)].map(([, it]) => it!))].sort();
 
 const README = read("README.md");
-const SOURCES = files("{config,manifests,rollout,components,construct,commands}/**/*.ts").map(read).join("\n");
+const SOURCES = files("{config,manifests,engine,components,construct,commands}/**/*.ts").map(read).join("\n");
 
 describe("README.md", () => {
   test("shows lines of a recorded plan", () => {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { NAMED_CHECKS } from "../../../rollout/scheduling/named-checks";
+import { NAMED_CHECKS } from "../../../engine/scheduling/named-checks";
 
 test("the reference lists every named check, what else skips it, and when to skip it", () => {
   const page = readFileSync(join(__dirname, "../../../docs/reference/checks.md"), "utf8");

@@ -1,8 +1,8 @@
 import { changeLines, classify, type EtcdSpec, parseSpec } from "../../../config";
+import { outlineUpdate } from "../../../engine";
+import { certificatesOn } from "../../../engine/cluster/secrets";
+import type { KubePort } from "../../../engine/ports";
 import { type KubeObject, renderCertificates, renderTrustBundle } from "../../../manifests";
-import { outlineUpdate } from "../../../rollout";
-import { certificatesOn } from "../../../rollout/cluster/secrets";
-import type { KubePort } from "../../../rollout/ports";
 import { authority } from "../../simulation/world/leaves";
 
 const ADDED = { labels: { team: "shop" }, annotations: { "example.org/copy-to": "shop" } };

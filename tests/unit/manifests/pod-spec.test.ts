@@ -1,8 +1,8 @@
 import { parseSpec } from "../../../config";
 import { RESERVED_POD_FIELDS } from "../../../config/kubernetes";
+import { droppedFieldProblems } from "../../../engine/checks/dropped-fields";
+import { memberReferences, usage } from "../../../engine/scheduling";
 import { PLAIN, probeJob, renderBackup, renderWorkload } from "../../../manifests";
-import { droppedFieldProblems } from "../../../rollout/checks/dropped-fields";
-import { memberReferences, usage } from "../../../rollout/scheduling";
 
 const parse = (spec, more = {}) => parseSpec({ pod: { spec }, ...more });
 

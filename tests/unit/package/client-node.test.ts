@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 /** Logs in with the compiled package in a process of its own, where Node itself resolves the library's files. */
 function logIn(user: object, before = "", env: NodeJS.ProcessEnv = {}): { header?: string; prompts: string[] } {
   const script = `
-    const { Login } = (require("node:child_process"), ${before || 0}, require("./dist/rollout/adapters/kubernetes/login"));
+    const { Login } = (require("node:child_process"), ${before || 0}, require("./dist/engine/adapters/kubernetes/login"));
     const login = new Login({ server: "https://127.0.0.1:1", "certificate-authority-data": "eA==" }, ${JSON.stringify(user)});
     const prompts = [];
     login.prompt = (line) => prompts.push(line);

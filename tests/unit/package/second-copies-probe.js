@@ -48,8 +48,8 @@ async function member(ca, { certificate, key }) {
   const credentials = { caBundle: ca, certificate, key };
   const address = { pod: "etcd-0", host: "member", scheme: "https", credentials, user };
   const login = { auth: { authenticate: async () => ({ token: "secret" }) } };
-  const tokens = new (own("rollout/adapters/etcd/tokens").Tokens)();
-  const { version } = await new (own("rollout/adapters/etcd/client").Channel)(transport, address, port).call({
+  const tokens = new (own("engine/adapters/etcd/tokens").Tokens)();
+  const { version } = await new (own("engine/adapters/etcd/client").Channel)(transport, address, port).call({
     name: "Status",
     deadlineMs: 30_000,
     run: (client, deadline) => tokens.use(login, address, deadline, (options) => client.maintenance.status(options)),
@@ -64,10 +64,10 @@ function objects() {
 }
 
 async function main() {
-  const ca = await own("rollout/x509/temporary-ca").TemporaryCa.create("CA", Date.now());
+  const ca = await own("engine/x509/temporary-ca").TemporaryCa.create("CA", Date.now());
   const privateKey = { algorithm: "ECDSA", size: 256 };
   const leaf = await ca.issue({ commonName: "member", dnsNames: ["member"], ipAddresses: ["::1"], privateKey });
-  const { names } = own("rollout/x509/profile").profileOf(new X509Certificate(leaf.certificate));
+  const { names } = own("engine/x509/profile").profileOf(new X509Certificate(leaf.certificate));
   return { logged: await logged(), member: await member(ca.certificate, leaf), profile: names, objects: objects() };
 }
 

@@ -45,7 +45,7 @@ function declarations(root: string, { exports }: Manifest): Names {
   const entries = Object.entries(exports).flatMap(([path, { types }]) =>
     types ? [[path, join(root, types)] as const] : [],
   );
-  const cost = [join(root, "dist/rollout/plan/cost.d.ts")].filter(existsSync);
+  const cost = ["engine", "rollout"].map((folder) => join(root, "dist", folder, "plan/cost.d.ts")).filter(existsSync);
   const options = { module: ts.ModuleKind.Node16, types: [], noResolve: true, lib: ["lib.es5.d.ts"] };
   // Without other packages: their types take long to read, and their fields are not ours.
   const program = ts.createProgram(ts.sys.readDirectory(join(root, "dist"), [".d.ts"]), options);

@@ -1,4 +1,4 @@
-import { recordedText } from "../../../../rollout/plan";
+import { recordedText } from "../../../../engine/plan";
 import { countedRestarts, planDifference, predictedLeader } from "../evidence/plan";
 import { deletedUnderPods, outages, passes, restarts } from "../evidence/timeline";
 import { electionsBetween, leaderAt } from "../load/leadership";

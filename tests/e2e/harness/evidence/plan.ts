@@ -1,4 +1,4 @@
-import type { PlanStep } from "../../../../rollout/plan";
+import type { PlanStep } from "../../../../engine/plan";
 
 /**
  * The first difference between the steps of a preview and those of the update; undefined if there is none. If the

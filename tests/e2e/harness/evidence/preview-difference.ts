@@ -1,4 +1,4 @@
-import type { Cost } from "../../../../rollout/plan/cost";
+import type { Cost } from "../../../../engine/plan/cost";
 import { restartDifference } from "../../../previewed-restarts";
 import type { ResourceStep } from "../program/event-log";
 

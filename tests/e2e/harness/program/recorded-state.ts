@@ -37,7 +37,7 @@ const PRIVATE_KEY = /-----BEGIN ([A-Z ]*PRIVATE KEY)-----.*?-----END \1-----/gs;
 const PEM = /-----BEGIN ([A-Z ]+)-----.*?-----END \1-----/gs;
 
 /** Sources of the package. They must be committed, so that a recorded state belongs to a commit. */
-const SOURCES = ["index.ts", "components", "config", "manifests", "rollout", "package.json", "package-lock.json"];
+const SOURCES = ["index.ts", "components", "config", "manifests", "engine", "package.json", "package-lock.json"];
 
 interface Exported {
   deployment: { manifest: { version: string }; resources: RecordedResource[] };

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type PlanStep, recordedText, stepLines } from "../../../../rollout/plan";
+import { type PlanStep, recordedText, stepLines } from "../../../../engine/plan";
 import type { CommandResult } from "./command";
 
 /** `count`: the number of its rolling restart within the update. */

@@ -1,5 +1,5 @@
 import { types } from "node:util";
-import type { PlanStep, Purpose } from "../../../../rollout/plan";
+import type { PlanStep, Purpose } from "../../../../engine/plan";
 
 /** Some fields of a step, at any depth. A regular expression stands for a string, and a list for one with at least these items. */
 export type StepPattern = { kind?: PlanStep["kind"]; during?: PlanStep["during"]; [field: string]: unknown };

@@ -1,4 +1,4 @@
-import { Cluster, verifyMembership } from "../../../../rollout";
+import { Cluster, verifyMembership } from "../../../../engine";
 import type { Known } from "../../../e2e/harness/known-options";
 import { Writer } from "../../ssh/writer";
 import type { Machine } from "../../systemd/machine";

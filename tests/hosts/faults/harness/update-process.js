@@ -1,8 +1,8 @@
 // One update of hosts in a process of its own, which a test can kill. It needs the compiled package.
 // Reads an `UpdateJob` from standard input, and prints a line of JSON for each message.
-const { Cluster, carryOutHosts, previewHosts, verifyMembership } = require("../../../../dist/rollout");
-const { openHosts } = require("../../../../dist/rollout/adapters");
-const { displayText, recordedText } = require("../../../../dist/rollout/plan");
+const { Cluster, carryOutHosts, previewHosts, verifyMembership } = require("../../../../dist/engine");
+const { openHosts } = require("../../../../dist/engine/adapters");
+const { displayText, recordedText } = require("../../../../dist/engine/plan");
 
 function say(message) {
   process.stdout.write(`${JSON.stringify(message)}\n`);

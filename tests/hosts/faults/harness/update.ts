@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import type { HostsAccess } from "../../../../config/types";
-import type { EarlierHosts, HostsRequest } from "../../../../rollout";
+import type { EarlierHosts, HostsRequest } from "../../../../engine";
 
 /** What the process of an update reads. */
 export interface UpdateJob {

@@ -1,7 +1,7 @@
 import { parseHosts } from "../../../../config";
-import { adoptionOf, readRunning } from "../../../../rollout/adapters/hosts/adoption";
-import { withConfigFile } from "../../../../rollout/adapters/hosts/adoption/config-file";
-import { readAccess } from "../../../../rollout/adapters/hosts/adoption/user";
+import { adoptionOf, readRunning } from "../../../../engine/adapters/hosts/adoption";
+import { withConfigFile } from "../../../../engine/adapters/hosts/adoption/config-file";
+import { readAccess } from "../../../../engine/adapters/hosts/adoption/user";
 import { handMadeUnit } from "../hand-made";
 
 const machine = (name: string, address: string) => ({ name, address, inside: () => "" });

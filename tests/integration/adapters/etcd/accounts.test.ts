@@ -1,8 +1,8 @@
 import { Etcd3 } from "etcd3";
-import { EtcdAdapter } from "../../../../rollout/adapters";
-import type { AccountChange, EtcdUser, MemberAddress } from "../../../../rollout/ports";
-import { prefixRange } from "../../../../rollout/ports/etcd";
-import { accountSteps } from "../../../../rollout/users/steps";
+import { EtcdAdapter } from "../../../../engine/adapters";
+import type { AccountChange, EtcdUser, MemberAddress } from "../../../../engine/ports";
+import { prefixRange } from "../../../../engine/ports/etcd";
+import { accountSteps } from "../../../../engine/users/steps";
 import { describeWithEtcd, eventually, TestCluster, type TestMember, testMembers } from "./etcd-process";
 import { loopback } from "./plain-members";
 

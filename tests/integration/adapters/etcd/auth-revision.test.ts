@@ -1,5 +1,5 @@
 import "../../../simulation/world/quick";
-import { EtcdAdapter } from "../../../../rollout/adapters";
+import { EtcdAdapter } from "../../../../engine/adapters";
 import { APP, JOB, PasswordStory, WEB } from "../../../simulation/world/password-story";
 import { refresh, up } from "../../../simulation/world/program";
 import { describeWithEtcd, eventually, TestCluster, type TestMember, testMembers } from "./etcd-process";

@@ -1,6 +1,6 @@
 import { Etcd3 } from "etcd3";
-import { EtcdAdapter } from "../../../../rollout/adapters";
-import type { EtcdUser, MemberAddress } from "../../../../rollout/ports";
+import { EtcdAdapter } from "../../../../engine/adapters";
+import type { EtcdUser, MemberAddress } from "../../../../engine/ports";
 import { describeWithEtcd, eventually, TestCluster, type TestMember, testMembers } from "./etcd-process";
 import { loopback } from "./plain-members";
 import { type Leaf, TestAuthority } from "./tls-material";

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { provider } from "../../../../components/providers/base";
-import { EtcdAdapter, Memory } from "../../../../rollout/adapters";
-import { RoundTrip } from "../../../../rollout/adapters/round-trip";
-import { LineError, TransportError } from "../../../../rollout/adapters/transport";
-import { tolerate } from "../../../../rollout/ports";
+import { EtcdAdapter, Memory } from "../../../../engine/adapters";
+import { RoundTrip } from "../../../../engine/adapters/round-trip";
+import { LineError, TransportError } from "../../../../engine/adapters/transport";
+import { tolerate } from "../../../../engine/ports";
 import { DirectTransport } from "../direct-transport";
 import { describeWithEtcd, eventually, TestCluster, testMembers } from "./etcd-process";
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { failedDials, register } from "../../../../rollout/members";
+import { failedDials, register } from "../../../../engine/members";
 import { describeWithEtcd } from "./etcd-process";
 import { freePort } from "./free-port";
 import { PlainMembers } from "./plain-members";

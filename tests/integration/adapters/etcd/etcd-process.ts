@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import type { PodAddress } from "../../../../rollout/ports";
+import type { PodAddress } from "../../../../engine/ports";
 import { freePort } from "./free-port";
 
 /** The etcd of the default release, and of the releases before it. */

@@ -1,7 +1,7 @@
 import { createServer, type Server, type Socket } from "node:net";
 import { AlarmAction, AlarmType, Etcd3 } from "etcd3";
-import { EtcdAdapter, EtcdError } from "../../../../rollout/adapters";
-import type { MemberAddress } from "../../../../rollout/ports";
+import { EtcdAdapter, EtcdError } from "../../../../engine/adapters";
+import type { MemberAddress } from "../../../../engine/ports";
 import { describeWithEtcd, eventually, TestCluster, type TestMember, testMembers } from "./etcd-process";
 import { freePort } from "./free-port";
 import { loopback } from "./plain-members";

@@ -1,8 +1,8 @@
 import { request as plainRequest } from "node:http";
 import { request as secureRequest } from "node:https";
 import { memberHost, parseSpec } from "../../../../config";
+import { EtcdAdapter } from "../../../../engine/adapters";
 import { BRIDGE, PLAIN, TLS } from "../../../../manifests";
-import { EtcdAdapter } from "../../../../rollout/adapters";
 import { DirectTransport } from "../direct-transport";
 import { describeWithEtcd, eventually } from "./etcd-process";
 import { RenderedMembers } from "./rendered-members";

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { EtcdAdapter } from "../../../../rollout/adapters/etcd";
-import type { MemberAddress } from "../../../../rollout/ports";
+import { EtcdAdapter } from "../../../../engine/adapters/etcd";
+import type { MemberAddress } from "../../../../engine/ports";
 import { Authority } from "../../../simulation/world/pki";
 import { describeWithEtcd, eventually, TestCluster, testMembers } from "./etcd-process";
 

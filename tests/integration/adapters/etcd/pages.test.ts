@@ -1,6 +1,6 @@
 import { Duplex } from "node:stream";
 import { setImmediate as tick } from "node:timers/promises";
-import { Pages } from "../../../../rollout/adapters/etcd/pages";
+import { Pages } from "../../../../engine/adapters/etcd/pages";
 
 test("a kept connection that the member has closed gets no request, although it is still writable, as with SSH", async () => {
   const connections = [];

@@ -1,4 +1,4 @@
-import { PeerHistory } from "../../../../rollout/adapters/etcd/peers";
+import { PeerHistory } from "../../../../engine/adapters/etcd/peers";
 
 /** The metrics of a follower whose leader is `a1`, and whose gauge calls `b2` inactive. A heartbeat has 20 bytes. */
 const metrics = ({ sent = 0, heard = 0, failures = 3 }) => `

@@ -1,5 +1,5 @@
-import { EtcdAdapter } from "../../../../rollout/adapters";
-import type { MemberAddress } from "../../../../rollout/ports";
+import { EtcdAdapter } from "../../../../engine/adapters";
+import type { MemberAddress } from "../../../../engine/ports";
 import { DirectTransport } from "../direct-transport";
 import { type EtcdBinary, eventually, TestCluster, type TestMember, testMembers } from "./etcd-process";
 

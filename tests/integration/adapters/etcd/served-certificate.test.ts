@@ -1,7 +1,7 @@
 import { type AddressInfo, connect } from "node:net";
 import { createServer, type Server, type TlsOptions } from "node:tls";
-import { servedCertificate } from "../../../../rollout/adapters/etcd/served-certificate";
-import type { Transport } from "../../../../rollout/adapters/transport";
+import { servedCertificate } from "../../../../engine/adapters/etcd/served-certificate";
+import type { Transport } from "../../../../engine/adapters/transport";
 import { TestAuthority } from "./tls-material";
 
 const authority = new TestAuthority("ca");

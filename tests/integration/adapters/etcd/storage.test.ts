@@ -1,6 +1,6 @@
 import { Etcd3 } from "etcd3";
-import type { EtcdAdapter } from "../../../../rollout/adapters";
-import type { MemberAddress } from "../../../../rollout/ports";
+import type { EtcdAdapter } from "../../../../engine/adapters";
+import type { MemberAddress } from "../../../../engine/ports";
 import { describeWithEtcd, type EtcdBinary, eventually } from "./etcd-process";
 import { PlainMembers } from "./plain-members";
 

@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { minorOf, nextMinor } from "../../../../config";
 import { FLAGS, flagProblem } from "../../../../config/rules/etcd-flags";
-import { EtcdAdapter } from "../../../../rollout/adapters";
-import type { MemberAddress, MemberVersions } from "../../../../rollout/ports";
+import { EtcdAdapter } from "../../../../engine/adapters";
+import type { MemberAddress, MemberVersions } from "../../../../engine/ports";
 import {
   describeWithEtcd,
   type EtcdBinary,

@@ -45,7 +45,7 @@ describe.each([
       contexts: [{ name: "c", context: { cluster: "k" } }],
       clusters: [{ name: "k", cluster }],
     };
-    const args = ["-e", ASK, join(__dirname, "../../../../dist/rollout/adapters"), JSON.stringify(config)];
+    const args = ["-e", ASK, join(__dirname, "../../../../dist/engine/adapters"), JSON.stringify(config)];
     const asked = promisify(execFile)(process.execPath, args, { env: { SSL_CERT_FILE: join(folder, system) } });
     expect((await asked.finally(() => server.close())).stdout).toMatch(answer);
   });

@@ -4,8 +4,8 @@ import { createSecureServer } from "node:http2";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { loadKubeConfig, Memory } from "../../../../rollout/adapters";
-import { ApiClient } from "../../../../rollout/adapters/kubernetes/api-client";
+import { loadKubeConfig, Memory } from "../../../../engine/adapters";
+import { ApiClient } from "../../../../engine/adapters/kubernetes/api-client";
 import { TestAuthority } from "../etcd/tls-material";
 
 jest.setTimeout(30_000);

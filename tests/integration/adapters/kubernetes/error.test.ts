@@ -1,5 +1,5 @@
 import { describeProblem } from "../../../../config";
-import { KubeError } from "../../../../rollout/adapters/kubernetes/error";
+import { KubeError } from "../../../../engine/adapters/kubernetes/error";
 
 const forbidden = (detail: string) =>
   new KubeError({ server: "https://a", verb: "apply", object: "Pod db/a", reason: "Forbidden", status: 403, detail });

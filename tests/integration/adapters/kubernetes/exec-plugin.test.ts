@@ -4,8 +4,8 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TLSSocket } from "node:tls";
-import { loadKubeConfig } from "../../../../rollout/adapters";
-import { ApiClient } from "../../../../rollout/adapters/kubernetes/api-client";
+import { loadKubeConfig } from "../../../../engine/adapters";
+import { ApiClient } from "../../../../engine/adapters/kubernetes/api-client";
 import { TestAuthority } from "../etcd/tls-material";
 
 jest.setTimeout(30_000);

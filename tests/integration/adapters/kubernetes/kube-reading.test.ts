@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../../../config/types";
-import { KubeAdapter } from "../../../../rollout/adapters";
+import { KubeAdapter } from "../../../../engine/adapters";
 import { CA_A } from "../../../unit/manifests/pem";
 import { FakeApiServer, failure } from "./fake-api-server";
 

@@ -1,4 +1,4 @@
-import { KubeAdapter, KubeError } from "../../../../rollout/adapters";
+import { KubeAdapter, KubeError } from "../../../../engine/adapters";
 import { freePort } from "../etcd/free-port";
 import { FakeApiServer, failure } from "./fake-api-server";
 

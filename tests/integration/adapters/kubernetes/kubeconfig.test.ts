@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { KubeError, loadKubeConfig } from "../../../../rollout/adapters";
+import { KubeError, loadKubeConfig } from "../../../../engine/adapters";
 
 const serverOf = ({ address }) => address;
 

@@ -1,4 +1,4 @@
-import { KubeAdapter, Memory } from "../../../../rollout/adapters";
+import { KubeAdapter, Memory } from "../../../../engine/adapters";
 import { FakeApiServer, failure } from "./fake-api-server";
 
 const PODS = "/api/v1/namespaces/db/pods";

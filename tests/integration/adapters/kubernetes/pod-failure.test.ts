@@ -1,5 +1,5 @@
-import { unitFailure } from "../../../../rollout/adapters/hosts/unit-failure";
-import { podFailure } from "../../../../rollout/adapters/kubernetes/pod-failure";
+import { unitFailure } from "../../../../engine/adapters/hosts/unit-failure";
+import { podFailure } from "../../../../engine/adapters/kubernetes/pod-failure";
 
 const spec = {
   containers: [{ name: "etcd", image: "example.org/ectd:v3", resources: { limits: { memory: "190Mi" } } }],

@@ -1,4 +1,4 @@
-import { livePod, type PodObject, podTrouble } from "../../../../rollout/adapters/kubernetes/pod";
+import { livePod, type PodObject, podTrouble } from "../../../../engine/adapters/kubernetes/pod";
 
 function pod(status: PodObject["status"], metadata: Partial<PodObject["metadata"]> = {}): PodObject {
   return { metadata: { name: "etcd-1", uid: "u", ...metadata }, status };

@@ -1,7 +1,7 @@
 import { createServer, type Server } from "node:net";
 import { type Duplex, PassThrough } from "node:stream";
-import { EtcdAdapter, PodForward, TransportError } from "../../../../rollout/adapters";
-import { expected, type MemberAddress } from "../../../../rollout/ports";
+import { EtcdAdapter, PodForward, TransportError } from "../../../../engine/adapters";
+import { expected, type MemberAddress } from "../../../../engine/ports";
 import { DirectTransport } from "../direct-transport";
 import { describeWithEtcd, eventually, TestCluster, testMembers } from "../etcd/etcd-process";
 import { freePort } from "../etcd/free-port";

@@ -1,9 +1,9 @@
 import { createServer as createProxy, type Server } from "node:http";
 import { createServer } from "node:https";
 import { type AddressInfo, connect } from "node:net";
-import { loadKubeConfig } from "../../../../rollout/adapters";
-import { ApiClient } from "../../../../rollout/adapters/kubernetes/api-client";
-import { proxyFor } from "../../../../rollout/adapters/kubernetes/proxy";
+import { loadKubeConfig } from "../../../../engine/adapters";
+import { ApiClient } from "../../../../engine/adapters/kubernetes/api-client";
+import { proxyFor } from "../../../../engine/adapters/kubernetes/proxy";
 import { TestAuthority } from "../etcd/tls-material";
 
 const PROXY = "http://gateway.example.org:3128";

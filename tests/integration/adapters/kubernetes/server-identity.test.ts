@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { Login } from "../../../../rollout/adapters/kubernetes/login";
+import { Login } from "../../../../engine/adapters/kubernetes/login";
 import { TestAuthority } from "../etcd/tls-material";
 
 // As in the releases of Node that match no IPv6 address.

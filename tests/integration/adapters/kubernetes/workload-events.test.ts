@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../../../config/types";
-import { KubeAdapter, WorkloadEvents } from "../../../../rollout/adapters";
-import type { WorkloadEvent } from "../../../../rollout/ports";
+import { KubeAdapter, WorkloadEvents } from "../../../../engine/adapters";
+import type { WorkloadEvent } from "../../../../engine/ports";
 import { FakeApiServer, failure } from "./fake-api-server";
 
 const EVENTS = "/api/v1/namespaces/db/events";

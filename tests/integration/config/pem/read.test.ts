@@ -1,8 +1,8 @@
 import { rootCertificates } from "node:tls";
 import fc from "fast-check";
 import { type LeafFiles, orFault, PemError, readCas, readLeaf, samePem } from "../../../../config";
+import { chainFault } from "../../../../engine/x509";
 import { trustRevision } from "../../../../manifests";
-import { chainFault } from "../../../../rollout/x509";
 import { Authority } from "../../../simulation/world/pki";
 import { der, EDITS, ENCODINGS, FORMS, openssl, selfSigned } from "./saved";
 

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { trustedCas } from "../../../../commands/synth/trusted-cas";
 import { copiedSecret } from "../../../../components/providers/copied-secret";
 import { type EtcdSpec, parseSpec, type SavedFile } from "../../../../config";
+import { Cluster, readTrustedCas } from "../../../../engine/cluster";
+import type { Ports } from "../../../../engine/ports";
+import { checkGivenSecrets, wantedCopy } from "../../../../engine/sources/given-secrets";
 import { fingerprint } from "../../../../manifests";
-import { Cluster, readTrustedCas } from "../../../../rollout/cluster";
-import type { Ports } from "../../../../rollout/ports";
-import { checkGivenSecrets, wantedCopy } from "../../../../rollout/sources/given-secrets";
 import { Authority } from "../../../simulation/world/pki";
 import { der, FORMS, openssl } from "./saved";
 

@@ -1,7 +1,7 @@
 // Stands for Pulumi's provider process. It reports a plan and its steps with the compiled
 // package, and prints the messages that Pulumi would get.
-const { Journal } = require("../../../../dist/rollout/cluster");
-const { stepLines } = require("../../../../dist/rollout/plan");
+const { Journal } = require("../../../../dist/engine/cluster");
+const { stepLines } = require("../../../../dist/engine/plan");
 const { EngineReport } = require("../../../../dist/components/providers/report");
 
 function log(message) {

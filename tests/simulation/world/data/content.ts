@@ -1,5 +1,5 @@
 import type { Minor } from "../../../../config";
-import type { Accounts } from "../../../../rollout/ports";
+import type { Accounts } from "../../../../engine/ports";
 
 /** What a volume or a snapshot holds. */
 export interface Content {

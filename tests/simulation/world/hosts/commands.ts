@@ -11,22 +11,20 @@ function mockScripts(path: string) {
   return { ...actual, ...Object.fromEntries(commands), sectionsOf: (answer: unknown) => answer };
 }
 
-jest.mock("../../../../rollout/adapters/hosts/scripts", () =>
-  mockScripts("../../../../rollout/adapters/hosts/scripts"),
-);
-jest.mock("../../../../rollout/adapters/hosts/data-scripts", () =>
-  mockScripts("../../../../rollout/adapters/hosts/data-scripts"),
+jest.mock("../../../../engine/adapters/hosts/scripts", () => mockScripts("../../../../engine/adapters/hosts/scripts"));
+jest.mock("../../../../engine/adapters/hosts/data-scripts", () =>
+  mockScripts("../../../../engine/adapters/hosts/data-scripts"),
 );
 
 /** The access to a simulated host is the connection itself. */
-jest.mock("../../../../rollout/adapters/hosts/ssh", () => ({
+jest.mock("../../../../engine/adapters/hosts/ssh", () => ({
   isSimulated: true,
   Ssh: function Ssh(access: unknown) {
     return access;
   },
 }));
 
-jest.mock("../../../../rollout/adapters/etcd", () => ({
-  ...jest.requireActual<object>("../../../../rollout/adapters/etcd"),
+jest.mock("../../../../engine/adapters/etcd", () => ({
+  ...jest.requireActual<object>("../../../../engine/adapters/etcd"),
   tryGet: async ({ status }: { status: number }) => ({ status }),
 }));

@@ -1,12 +1,12 @@
 import { basename } from "node:path";
-import { claimName } from "../../../../rollout/data";
-import { Failure, type HostTrial } from "../../../../rollout/ports";
+import { claimName } from "../../../../engine/data";
+import { Failure, type HostTrial } from "../../../../engine/ports";
 import type { Content } from "../data/content";
 import { TrialEtcd } from "../trial";
 import type { Machine } from "./machine";
 import type { HostsWorld } from "./world";
 
-/** What `rollout/adapters/hosts/data-scripts.ts` keeps on one host beside its member: snapshots, their timer, and trials. */
+/** What `engine/adapters/hosts/data-scripts.ts` keeps on one host beside its member: snapshots, their timer, and trials. */
 export class MachineData {
   readonly snapshots = new Set<string>();
   /** Names of the folders that trials have left. Their content is in the world's volumes. */

@@ -1,7 +1,7 @@
 import { hostChanges } from "../../../../config";
 import type { EtcdSpec, HostsAccess } from "../../../../config/types";
-import { HostsAdapter } from "../../../../rollout/adapters/hosts";
-import { type EtcdPort, Failure, type HostsPorts } from "../../../../rollout/ports";
+import { HostsAdapter } from "../../../../engine/adapters/hosts";
+import { type EtcdPort, Failure, type HostsPorts } from "../../../../engine/ports";
 import { SimulatedEtcd } from "../etcd-port";
 import { EngineKilled } from "../faults";
 import type { Invariants } from "../invariants";

@@ -1,5 +1,6 @@
 import { basename, dirname } from "node:path";
 import { bootstrapName, type HostSpec, type HostsSpec } from "../../../../config";
+import { Failure, type SecretMaterial } from "../../../../engine/ports";
 import {
   annotationsIn,
   bootstrapIn,
@@ -11,7 +12,6 @@ import {
   TEMPLATE_HASH,
   TRUST_BUNDLE_KEY,
 } from "../../../../manifests";
-import { Failure, type SecretMaterial } from "../../../../rollout/ports";
 import { frozen } from "../frozen";
 import type { Pod, PodTemplate } from "../pods";
 import { MachineData } from "./data";
@@ -20,7 +20,7 @@ import type { HostsWorld } from "./world";
 /** Hash of a member whose service file somebody has edited, as the adapter for hosts names it. */
 const EDITED = "edited";
 
-/** What the engine does on one host; see `rollout/adapters/hosts/scripts.ts`. */
+/** What the engine does on one host; see `engine/adapters/hosts/scripts.ts`. */
 export type Command = [name: string, ...args: unknown[]] | string;
 
 /** Commands that change something on a host. */

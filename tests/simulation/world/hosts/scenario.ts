@@ -1,5 +1,4 @@
 import { type EtcdSpec, parseHosts, peerUrl } from "../../../../config";
-import { finalStage } from "../../../../manifests";
 import {
   carryOutHosts,
   DeadlineError,
@@ -7,8 +6,9 @@ import {
   type HandedLeaf,
   type HostsRequest,
   previewHosts,
-} from "../../../../rollout";
-import * as ssh from "../../../../rollout/adapters/hosts/ssh";
+} from "../../../../engine";
+import * as ssh from "../../../../engine/adapters/hosts/ssh";
+import { finalStage } from "../../../../manifests";
 import { recordedRestartDifference } from "../../../previewed-restarts";
 import { checkCode } from "../failures";
 import { EngineKilled } from "../faults";
@@ -78,7 +78,7 @@ export class HostsScenario {
   ) {
     // The real adapter would dial the made-up addresses of these hosts.
     if (!("isSimulated" in ssh))
-      throw new Error("import tests/simulation/world/hosts/commands before anything that loads rollout");
+      throw new Error("import tests/simulation/world/hosts/commands before anything that loads the engine");
     const events = {
       evicting: (name: string) => this.invariants.evicting(name),
       deleting: (kind: string, name: string) => this.invariants.deleting(kind, name),

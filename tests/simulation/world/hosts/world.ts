@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import type { EtcdSpec } from "../../../../config";
 import { trustBundleName } from "../../../../config";
+import { claimName } from "../../../../engine/data";
 import { PLAIN, stageOf, TRUST_BUNDLE_KEY } from "../../../../manifests";
-import { claimName } from "../../../../rollout/data";
 import { frozen } from "../frozen";
 import { type Pod, type PodTemplate, Workload } from "../pods";
 import { World, type WorldOptions } from "../world";

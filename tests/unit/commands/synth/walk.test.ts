@@ -2,8 +2,8 @@ import { walkText } from "../../../../commands/synth/instructions";
 import { planRestarts, type WalkStage } from "../../../../commands/synth/walk";
 import type { EtcdSpec } from "../../../../config";
 import { allObjects, settledObjects } from "../../../../construct/objects";
+import { recordedText } from "../../../../engine/plan";
 import { trustRevision } from "../../../../manifests";
-import { recordedText } from "../../../../rollout/plan";
 import { givenSpec, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 import { authority } from "../../../simulation/world/leaves";
 

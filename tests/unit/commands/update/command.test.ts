@@ -64,7 +64,7 @@ test("the command does not load Pulumi", () => {
 test("no message of the engine tells the command's user to run Pulumi", () => {
   // These need keys that the command refuses, or are descriptions for the schema.
   const unreachable = /hosts|migrate\/|create\/seeded|generate\/|input\/(?!read)/;
-  const files = globSync("{config,rollout}/**/*.ts", { cwd: repository }).filter((file) => !unreachable.test(file));
+  const files = globSync("{config,engine}/**/*.ts", { cwd: repository }).filter((file) => !unreachable.test(file));
   const lines = files.flatMap((file) => readFileSync(join(repository, file), "utf8").split("\n"));
   const advice = /\bpulumi (up|preview|refresh|config|destroy|state)\b/;
   const messages = lines

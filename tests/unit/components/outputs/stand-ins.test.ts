@@ -2,8 +2,8 @@ import { isBesideMembers, withSampleValues } from "../../../../components/argume
 import { commonPart, withLastValues } from "../../../../components/arguments/variants";
 import { isDeciding, issuedFor, NOT_KNOWN, parseSpec } from "../../../../config";
 import { schemaOf, schemas } from "../../../../config/input";
+import { summarizePlan, summaryLines } from "../../../../engine";
 import { finalStage, renderWorkload } from "../../../../manifests";
-import { summarizePlan, summaryLines } from "../../../../rollout";
 import { valueKeys } from "../../docs/effects/keys";
 import { filled } from "./holes";
 import { CLUSTERS } from "./samples";

@@ -1,0 +1,61 @@
+import "../../../simulation/world/hosts/commands";
+import { parseHosts } from "../../../../config";
+import { checkHosts } from "../../../../engine/hosts";
+import { Failure } from "../../../../engine/ports";
+import { FOREIGN_TEMPLATE } from "../../../../manifests";
+import { HostsScenario } from "../../../simulation/world/hosts/scenario";
+
+const hosts = [0, 1, 2].map((ordinal) => ({ name: `db-${ordinal}`, address: `10.0.0.${10 + ordinal}` }));
+const { spec } = parseHosts({ name: "db", hosts }, []);
+
+const overriding = (port, methods) => new Proxy(port, { get: (_, key) => methods[key] ?? port[key]?.bind(port) });
+
+/** Checks a takeover in which the first calls of one method get no answer. `own`: members that are taken over already. */
+async function takeOver(method, unanswered, change = (answer) => answer, own = [], found = {}) {
+  const scenario = new HostsScenario(3, [20]);
+  await scenario.until({});
+  let calls = 0;
+  return scenario.faults.run(spec, undefined, (ports) => {
+    const etcd = overriding(ports.etcd, { versions: async () => ({ server: spec.version }) });
+    const ask = async (...args) => {
+      if (calls++ < unanswered) throw new Failure("no-answer", "deadline exceeded");
+      return change(await etcd[method](...args));
+    };
+    const asFound = (pod) =>
+      own.includes(pod.name) ? { ...pod, ready: false } : { ...pod, revision: FOREIGN_TEMPLATE };
+    const foreign = {
+      hosts: overriding(ports.hosts, { adoption: async () => ({ problems: [], notes: ["takes over"], ...found }) }),
+      members: overriding(ports.members, { pods: async (...args) => (await ports.members.pods(...args)).map(asFound) }),
+      etcd: overriding(etcd, { [method]: ask }),
+    };
+    return checkHosts({ ...ports, ...foreign }, { spec, leaves: {} }).then(({ notes }) => notes);
+  });
+}
+
+const stranger = { id: "ff", name: "stranger", peerUrls: ["http://10.0.0.99:2380"], clientUrls: [], isLearner: true };
+
+describe.each([
+  ["versions", () => ({ server: "3.4.23" }), "db-0 runs etcd 3.4.23"],
+  ["memberList", (members) => [...members, stranger], "the cluster also has the member stranger"],
+  ["identity", () => "ff", "its etcd belongs to a different cluster"],
+])("a takeover whose calls of %s get no answer", (method, change, refusal) => {
+  test("asks again, and judges the answer", async () => {
+    await expect(takeOver(method, 3, change)).rejects.toThrow(refusal);
+    expect(await takeOver(method, 3)).toEqual(["takes over"]);
+  });
+
+  test("is refused if none ever comes", async () => {
+    await expect(takeOver(method, Infinity)).rejects.toThrow(/db-0, db-1, db-2 did not answer|is not healthy/);
+  });
+});
+
+test("an interrupted takeover goes on while the member that it has restarted is down", async () => {
+  expect(await takeOver("versions", 0, undefined, ["db-2"])).toEqual(["takes over"]);
+});
+
+test("a version that is too old is named before other problems, also if no member answers", async () => {
+  const problems = [{ path: "etcd:tls", rule: "is required", fix: "Set tls" }];
+  const refusal = (versions) => takeOver("versions", Infinity, undefined, [], { problems, versions });
+  await expect(refusal({ "db-0": "3.4.23" })).rejects.toThrow("db-0 runs etcd 3.4.23");
+  await expect(refusal({ "db-0": "3.7.5" })).rejects.toThrow("etcd:tls: is required");
+});

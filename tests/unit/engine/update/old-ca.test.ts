@@ -1,0 +1,69 @@
+import type { EtcdSpec } from "../../../../config";
+import { Cluster, readBundle } from "../../../../engine";
+import { Scenario, tlsSpec } from "../../../simulation/world";
+import { accepts } from "../../../simulation/world/leaves";
+import { Authority } from "../../../simulation/world/pki";
+import { givenSpec, ownCaSpec } from "../../../simulation/world/specs";
+
+const from = (name: string, tls = {}) => tlsSpec(1, { tls: { issuerRef: { name, kind: "Issuer" }, ...tls } });
+const count = (warnings: string[]) => warnings.filter((line) => line.includes("old CA still work")).length;
+const bundleOf = async (scenario: Scenario, spec: EtcdSpec) =>
+  (await scenario.faults.run((ports) => readBundle(new Cluster(ports, spec))))!;
+
+/** How often the preview and the update warn. */
+async function warned(scenario: Scenario, spec: EtcdSpec): Promise<number[]> {
+  const { preview, warnings } = await scenario.once(spec);
+  return [count(preview.warnings), count(warnings)];
+}
+
+async function underOneRoot(type: "ca" | "vault") {
+  const scenario = new Scenario(from("ca-a"));
+  const { issuers } = scenario.world.certManager;
+  const issuer = issuers.get("Issuer/ca-a")!;
+  const { authority } = issuer;
+  for (const [name, each] of issuers)
+    Object.assign(each, { type, authority, habits: { signsWith: authority.intermediate(name) } });
+  await scenario.until(from("ca-a"));
+  return { scenario, issuer };
+}
+
+describe.each([
+  ["ca", [1, 1]],
+  ["vault", [0, 1]],
+] as const)("below the root of a %s issuer", (type, times) => {
+  test("another issuer revokes nothing, and the advice for a stolen key does", async () => {
+    const { scenario } = await underOneRoot(type);
+    const stolen = scenario.world.certManager.secrets.get("db-client-cert")!.certificate;
+    const works = async () => accepts(await bundleOf(scenario, from("ca-a")), stolen, scenario.world.now());
+    expect(await warned(scenario, from("ca-b"))).toEqual(times);
+    expect(await works()).toBe(true);
+    expect(await warned(scenario, from("ca-b"))).toEqual([0, 0]);
+    expect(await warned(scenario, tlsSpec(1, { tls: { issuer: {} } }))).toEqual([0, 0]);
+    expect(await works()).toBe(false);
+  });
+
+  test("a rotation warns only if the intermediate is another", async () => {
+    const { scenario, issuer } = await underOneRoot(type);
+    expect(await warned(scenario, from("ca-a", { rotate: "1" }))).toEqual([0, 0]);
+    issuer.habits = { signsWith: issuer.authority.intermediate("next") };
+    expect(await warned(scenario, from("ca-a", { rotate: "2" }))).toEqual(times);
+  });
+});
+
+test.each([
+  ["an issuer", from("ca-a"), from("ca-b")],
+  ["tls.ca", ownCaSpec(1), ownCaSpec(1, { ca: { generation: 2 } })],
+  ["given Secrets", givenSpec(1), givenSpec(1, "given-next")],
+])("the old CA of %s in trustedCAs gets a warning, in that update only", async (_, before, after) => {
+  const scenario = await Scenario.settled(before);
+  const kept = { ...after, tls: { ...after.tls!, trustedCAs: [{ pem: await bundleOf(scenario, before) }] } };
+  expect(await warned(scenario, kept)).toEqual([1, 1]);
+  expect(await warned(scenario, kept)).toEqual([0, 0]);
+});
+
+test("an expired CA in trustedCAs causes no restart and no warning", async () => {
+  const trustedCAs = [{ pem: Authority.root("gone", { notAfter: new Date("2021-01-01") }).certificate }];
+  const scenario = await Scenario.settled(from("ca-a", { trustedCAs }));
+  expect((await scenario.once(from("ca-a", { trustedCAs, rotate: "1" }))).warnings).toEqual([]);
+  expect(scenario.invariants.evictions).toEqual([]);
+});

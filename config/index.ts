@@ -39,7 +39,6 @@ export {
 } from "./input";
 export { issuedFor } from "./issued-for";
 export { JWT_KEY, type JwtSpec, SIGN_METHODS } from "./jwt";
-export { withKeyPrefix } from "./key-prefix";
 export { kubernetesFindings } from "./kubernetes";
 export * from "./names";
 export { hasUnknown, NOT_KNOWN, showingUnknown } from "./not-known";
@@ -70,7 +69,7 @@ export {
 export { type QualifiedUser, qualifiedUsers } from "./qualified-users";
 export { electionTimes, hasFlag, isEtcdFlag, isServed, maintainsUsers, servableKeys, versionInTag } from "./rules";
 export { same } from "./same";
-export { IN_KUBERNETES, secretKeyProblems } from "./secret-values";
+export { secretKeyProblems, secretValueRule } from "./secret-values";
 export { chosenFlags } from "./setting-flags";
 export {
   applicationAlias,
@@ -100,6 +99,17 @@ export {
 } from "./spec";
 export { type StackKeys, stackKeys } from "./stack-keys";
 export { suggestion } from "./suggestion";
+export {
+  CDK8S_TERMS,
+  keyName,
+  PULUMI_TERMS,
+  pathName,
+  STACK_FILE_TERMS,
+  type Terms,
+  terms,
+  useTerms,
+  withTerms,
+} from "./terms";
 export * from "./types";
 export {
   isAtLeast,

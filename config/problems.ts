@@ -1,4 +1,5 @@
 import { containsPrivateKey } from "./pem";
+import { pathName } from "./terms";
 
 /** A reason to refuse the config or the update, or to warn. */
 export interface ConfigProblem {
@@ -59,7 +60,7 @@ export function describeProblem({ path, value, rule, fix }: ConfigProblem): stri
   const isShown = value !== undefined && !containsPrivateKey(value);
   const found = isShown ? ` = ${shortened(withoutLogins(JSON.stringify(value)))}` : "";
   // A rule may end with a quoted error, which has its own full stop.
-  return `${path}${found}: ${rule.replace(/(?<!\.)\.$/, "")}. ${fix}`;
+  return `${pathName(path)}${found}: ${rule.replace(/(?<!\.)\.$/, "")}. ${fix}`;
 }
 
 /** Hides the user and the password of URLs. Such a password may contain unescaped slashes, as keys for S3 do. */

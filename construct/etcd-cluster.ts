@@ -2,7 +2,7 @@ import type { Unwrap } from "@pulumi/pulumi";
 import { ApiObject, Chart } from "cdk8s";
 import { Construct } from "constructs";
 import type { EtcdClusterArgs } from "../components/arguments/args";
-import { describeProblem } from "../config";
+import { CDK8S_TERMS, describeProblem, withTerms } from "../config";
 import { renderProps } from "./render-props";
 import type { ClusterWarning, MissingObject } from "./types";
 
@@ -52,8 +52,11 @@ export class EtcdCluster extends Construct {
   /** @throws ConfigError listing every invalid key, or another error if the lock file is missing or damaged. */
   constructor(scope: Construct, id: string, props: EtcdClusterProps = {}) {
     super(scope, id);
-    const { objects, missing, outputs, warnings, notices } = renderProps(props, Chart.of(this).namespace);
-    for (const notice of notices) console.warn(`${this.node.path}: ${describeProblem(notice).replace(/^etcd:/, "")}`);
+    const { objects, missing, outputs, warnings } = withTerms(CDK8S_TERMS, () => {
+      const rendered = renderProps(props, Chart.of(this).namespace);
+      for (const notice of rendered.notices) console.warn(`${this.node.path}: ${describeProblem(notice)}`);
+      return rendered;
+    });
     this.objects = objects.map((object) => new ApiObject(this, `${object.kind}-${object.metadata.name}`, object));
     this.workload = this.objects.find(({ kind }) => kind === "StatefulSet" || kind === "PetSet")!;
     this.missing = missing;

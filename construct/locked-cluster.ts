@@ -2,6 +2,7 @@ import {
   ConfigError,
   type ConfigProblem,
   type EtcdSpec,
+  keyName,
   type ParsedConfig,
   parseSpec,
   problem,
@@ -50,7 +51,7 @@ function* unsupportedKeys({ tls, migrate, backup, rollout }: EtcdSpec): Iterable
       "tls.ca",
       undefined,
       `${rule}, which cannot keep a private key`,
-      "Use etcd:tls.issuer, or etcd:tls.secrets",
+      `Use ${keyName("tls.issuer")}, or ${keyName("tls.secrets")}`,
     );
   if (migrate) yield problem("migrate", undefined, rule, "Remove it, and move the data with a snapshot");
   if (backup?.restore)

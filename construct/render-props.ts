@@ -5,6 +5,7 @@ import {
   ConfigError,
   type ConfigProblem,
   type EtcdSpec,
+  keyName,
   orFault,
   PemError,
   parseSpec,
@@ -61,7 +62,7 @@ function renderUnlocked(config: Record<string, unknown>, options: Unlocked): Loc
   if (options.validate !== false) validateKubernetesFields(spec);
   const key = options.isNew ? foreignDataKey(spec) : undefined;
   if (key) {
-    const rule = `cannot be combined with etcd:${key}: only \`pulumi up\` copies the data to the new members`;
+    const rule = `cannot be combined with ${keyName(key)}: only \`pulumi up\` copies the data to the new members`;
     throw new ConfigError([problem("new", true, rule, "Remove that key to start without data")]);
   }
   const misplaced = config.namespace === undefined ? otherNamespace(spec, options.chartNamespace) : [];

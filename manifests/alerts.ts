@@ -1,4 +1,4 @@
-import { type BackupSpec, certificateName, type EtcdSpec, ownCertificates } from "../config";
+import { type BackupSpec, certificateName, type EtcdSpec, ownCertificates, terms } from "../config";
 import { type Alert, alertOf } from "./alert";
 import { oldestBackupSeconds } from "./backup";
 import { jobOf } from "./pod-monitor";
@@ -42,7 +42,7 @@ function unfinishedUpdate(spec: EtcdSpec): Alert {
     expr: `kube_statefulset_replicas${selector} - kube_statefulset_status_replicas_updated${selector} > 0`,
     for: "1h",
     summary: "An update of the cluster was interrupted.",
-    description: "{{ $value }} members still have their old settings. Run `pulumi up` to finish the update.",
+    description: `{{ $value }} members still have their old settings. Run \`${terms().update}\` to finish the update.`,
   });
 }
 
@@ -84,8 +84,7 @@ function dueUpdate(spec: EtcdSpec, trustHoldsUntil: string): Alert[] {
       expr: `vector(${trustHoldsUntil}) - time() < ${days * DAY}`,
       for: "10m",
       summary: "The cluster needs an update, or its members and clients will stop trusting each other.",
-      description:
-        "Trust expires in {{ $value | humanizeDuration }}. Run `pulumi up --refresh` before then; its preview says why.",
+      description: `Trust expires in {{ $value | humanizeDuration }}. Run ${terms().reapply} before then; its preview says why.`,
     });
   return [alert("warning", 14), alert("critical", 3)];
 }

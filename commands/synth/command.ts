@@ -1,6 +1,17 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { bootstrapName, bugWarning, classify, describeProblem, type EtcdSpec, usesPeerServices } from "../../config";
+import {
+  bootstrapName,
+  bugWarning,
+  classify,
+  describeProblem,
+  type EtcdSpec,
+  keyName,
+  STACK_FILE_TERMS,
+  usesPeerServices,
+  useTerms,
+  withTerms,
+} from "../../config";
 import { validateKubernetesFields } from "../../construct/kubernetes-fields";
 import { renderLocked } from "../../construct/locked-cluster";
 import { foreignDataKey, missingObjects, renderSettled } from "../../construct/objects";
@@ -34,7 +45,8 @@ Writes the Kubernetes objects of a stack config as YAML, to standard output or i
 
 /** Runs the command, and returns its exit code. */
 export function run(args: string[], streams: Streams): Promise<number> {
-  return exitCodeOf(synthesize(args, streams), streams);
+  const restoreTerms = useTerms(() => STACK_FILE_TERMS);
+  return exitCodeOf(synthesize(args, streams), streams).finally(restoreTerms);
 }
 
 async function synthesize(args: string[], streams: Streams): Promise<void> {
@@ -53,7 +65,7 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
     note(
       streams,
       unreadable.map(
-        (key) => `${first}: the value of etcd:${key} is not valid any more, so the steps restart every member.`,
+        (key) => `${first}: the value of ${keyName(key)} is not valid any more, so the steps restart every member.`,
       ),
     );
     if (!values["no-validate"]) validateKubernetesFields(to);
@@ -91,7 +103,7 @@ function assertOwnData(spec: EtcdSpec): void {
   const key = foreignDataKey(spec);
   if (key)
     throw new UserError(
-      `--new cannot be used with etcd:${key}: only \`pulumi up\` copies the data to the new members. Remove the key to start without data`,
+      `--new cannot be used with ${keyName(key)}: only \`pulumi up\` copies the data to the new members. Remove the key to start without data`,
     );
 }
 
@@ -108,8 +120,9 @@ const OPTIONS = {
   output: { type: "string", short: "o" },
 } as const;
 
-const UNREGISTERED =
-  "Members use the Services of etcd:service.stablePeers only after you have registered them: see docs/peers.md#with-gitops.";
+function unregisteredPeers(): string {
+  return `Members use the Services of ${keyName("service.stablePeers")} only after you have registered them: see docs/peers.md#with-gitops.`;
+}
 
 function writeSettled(
   spec: EtcdSpec,
@@ -126,7 +139,7 @@ function writeSettled(
     ? `${bootstrap} lets members without data form a new cluster. When all members run, render again without --new`
     : `${bootstrap} lets no member without data start. For a cluster that does not exist yet, render with --new first`;
   const next = isStopped ? "The workload runs no member. To start them, render again without --stopped" : start;
-  const peers = isNew && usesPeerServices(spec) ? [UNREGISTERED] : [];
+  const peers = isNew && usesPeerServices(spec) ? [unregisteredPeers()] : [];
   note(streams, [
     ...missing.map(describeMissing),
     ...casToAdd(spec, trusted),
@@ -148,7 +161,10 @@ function writeLocked(stack: string, values: Values & { lock: string }, streams: 
   const objects = values.restore === undefined ? whole : restoreObjects(spec, values.restore);
   if (values.output === undefined) streams.out(toYaml(objects, missing));
   else noteLeftovers(deleteRemoved(writeYaml(values.output, objects, missing), objects), streams);
-  const own = notices.map((notice) => `${describeProblem(notice).replace(/^etcd:/, "--")}.`);
+  // The notices are about the construct's props `lock` and `new`, which are options here.
+  const own = withTerms({ ...STACK_FILE_TERMS, keyPrefix: "--" }, () =>
+    notices.map((each) => `${describeProblem(each)}.`),
+  );
   note(streams, [...missing.map(describeMissing), ...knownBugs(spec), ...own]);
 }
 

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import type { EtcdSpec } from "../../config";
+import { type EtcdSpec, keyName } from "../../config";
 import { type KubeObject, renderRestoreByHand } from "../../manifests";
 import { UserError } from "../shared";
 
@@ -13,7 +13,9 @@ export function restoreObjects(spec: EtcdSpec, snapshot: string): KubeObject[] {
       `--restore ${JSON.stringify(snapshot)}: must be the name of a snapshot, without a directory. Use a name such as ${spec.name}-20260101T030000Z.db`,
     );
   if (!spec.backup)
-    throw new UserError("--restore needs etcd:backup, which says where the snapshots are. Add it to the stack file");
+    throw new UserError(
+      `--restore needs ${keyName("backup")}, which says where the snapshots are. Add it to the stack file`,
+    );
   return renderRestoreByHand(spec, { snapshot, id: randomBytes(4).toString("hex") });
 }
 

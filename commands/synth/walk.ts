@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { ConfigError, claimTemplateMetadata, classify, type EtcdSpec } from "../../config";
+import { ConfigError, claimTemplateMetadata, classify, type EtcdSpec, keyName } from "../../config";
 import { allObjects, settledObjects } from "../../construct/objects";
 import { outlineUpdate, type PlanStep } from "../../engine";
 import { type KubeObject, objectKey, recordedClaimMetadata, withResets } from "../../manifests";
@@ -66,7 +66,7 @@ function claimTemplateNotes(from: EtcdSpec, stages: WalkStage[]): string[] {
   const stage = stages.find(({ objects }) => objects.some(differs));
   if (!stage) return [];
   return [
-    `etcd:commonMetadata changes the volume claim template, which Kubernetes does not allow in an existing ${kind}. Right before you apply ${stage.folder}, run \`kubectl -n ${namespace} delete ${kind.toLowerCase()} ${name} --cascade=orphan\`, which leaves the members running. Change the labels and annotations of the existing PersistentVolumeClaims yourself`,
+    `${keyName("commonMetadata")} changes the volume claim template, which Kubernetes does not allow in an existing ${kind}. Right before you apply ${stage.folder}, run \`kubectl -n ${namespace} delete ${kind.toLowerCase()} ${name} --cascade=orphan\`, which leaves the members running. Change the labels and annotations of the existing PersistentVolumeClaims yourself`,
   ];
 }
 

@@ -1,4 +1,4 @@
-import { certificateOf, type EtcdSpec, memberHost, type Scheme, same } from "../../config";
+import { certificateOf, type EtcdSpec, keyName, memberHost, type Scheme, same } from "../../config";
 import { annotated } from "../../construct/appliers";
 import { firstLock, forLock, type Lock, withBootstrap, workloadOf } from "../../construct/lock";
 import { LockFileError } from "../../construct/lock-file";
@@ -36,7 +36,7 @@ export async function adopt(
   if (!spec.tls && (registered === "https" || stages.includes("tls")))
     return refusal(
       "members still use TLS",
-      "Put etcd:tls back as it was, run this again, and remove TLS with the next update",
+      `Put ${keyName("tls")} back as it was, run this again, and remove TLS with the next update`,
     );
   const { tls: _, ...plain } = spec;
   const first = { ...firstLock(spec, trustOf(spec, ca)), serial: 1 };

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { relative, resolve } from "node:path";
-import { ConfigError, durationSeconds } from "../../config";
+import { CDK8S_TERMS, ConfigError, durationSeconds, STACK_FILE_TERMS, useTerms } from "../../config";
 import { LockFileError, readLock, writeLock } from "../../construct/lock-file";
 import type { LockedSource } from "../../construct/locked-cluster";
 import { codeOf, failureText, Refusal } from "../../engine";
@@ -12,7 +12,6 @@ import type { Operator } from "./ports";
 import { ApplyCommand, readApp } from "./shell";
 import { ask, Terminal } from "./terminal";
 import { update } from "./update";
-import { reworded } from "./wording";
 
 const USAGE = `Usage:
   pulumi-etcd-update [--app COMMAND] [--lock FILE] [OPTIONS]
@@ -62,8 +61,8 @@ async function updateCluster(args: string[], streams: Streams): Promise<void> {
     throw new UserError(`Unexpected argument '${positionals[0]}'. Put a command in quotes\n\n${USAGE}`);
   if (values["expect-no-changes"] && !values.preview) throw new UserError("--expect-no-changes needs --preview");
   const timeoutMs = timeoutOf(values.timeout);
-  const say = (text: string): string => reworded(text, values.stack === undefined ? "" : "etcd:");
-  const terminal = new Terminal(streams, say);
+  const restoreTerms = useTerms(() => (values.stack === undefined ? CDK8S_TERMS : STACK_FILE_TERMS));
+  const terminal = new Terminal(streams);
   const apply = values.apply === undefined ? undefined : new ApplyCommand(values.apply);
   const startedAt = performance.now();
   try {
@@ -80,13 +79,14 @@ async function updateCluster(args: string[], streams: Streams): Promise<void> {
     terminal.plan(!hasWork ? ["No changes."] : values.preview ? [] : [`Finished in ${seconds} s. ${reminder}`]);
   } catch (error) {
     if (error instanceof UserError) throw error;
-    if (error instanceof LockFileError) throw new UserError(say(error.message));
+    if (error instanceof LockFileError) throw new UserError(error.message);
     // A stack trace is only useful for a bug in this package.
     const isExpectedError =
       error instanceof ConfigError || error instanceof Refusal || codeOf(error) !== "ETCD_UNEXPECTED";
-    throw isExpectedError ? new UserError(say(failureText(error))) : error;
+    throw isExpectedError ? new UserError(failureText(error)) : error;
   } finally {
     apply?.stop();
+    restoreTerms();
   }
 }
 

@@ -1,4 +1,4 @@
-import { CodedError, type EtcdSpec, same } from "../../config";
+import { CodedError, type EtcdSpec, keyName, same } from "../../config";
 import { digestOf, type Lock, lockIdOf, withBootstrap, workloadOf } from "../../construct/lock";
 import { LockFileError, missingLock } from "../../construct/lock-file";
 import { type LockedSource, wantedConfig } from "../../construct/locked-cluster";
@@ -88,7 +88,7 @@ function requireOwnWorkload({ spec }: KubeCluster, workload: LiveWorkload | unde
   if (!workload)
     throw new CodedError(
       "ETCD_WRONG_CONTEXT",
-      `${name} does not exist at ${server}. Check the context of your kubeconfig, and set etcd:namespace if the cluster runs in another namespace. A new cluster must be applied first`,
+      `${name} does not exist at ${server}. Check the context of your kubeconfig, and set ${keyName("namespace")} if the cluster runs in another namespace. A new cluster must be applied first`,
     );
   const owner = workload.annotations[OWNER];
   if (owner === undefined) return workload;

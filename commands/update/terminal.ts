@@ -8,13 +8,10 @@ export class Terminal implements ReportPort, PlanReport {
   private readonly warned = new Set<string>();
   private last = "";
 
-  constructor(
-    private readonly streams: Streams,
-    private readonly reworded: (text: string) => string,
-  ) {}
+  constructor(private readonly streams: Streams) {}
 
   plan(lines: string[]): void {
-    for (const line of lines) this.streams.out(`${wrap(this.reworded(line))}\n`);
+    for (const line of lines) this.streams.out(`${wrap(line)}\n`);
   }
 
   begin({ step, place }: StepReport): void {
@@ -31,7 +28,7 @@ export class Terminal implements ReportPort, PlanReport {
   }
 
   warn(line: string): void {
-    if (!this.warned.has(line)) this.streams.error(`${wrap(`warning: ${this.reworded(line)}`)}\n`);
+    if (!this.warned.has(line)) this.streams.error(`${wrap(`warning: ${line}`)}\n`);
     this.warned.add(line);
   }
 }

@@ -1,5 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type EtcdSpec, IN_KUBERNETES, NOT_KNOWN, type ParsedConfig, parseSpec, withoutUndefined } from "../../config";
+import {
+  type EtcdSpec,
+  NOT_KNOWN,
+  type ParsedConfig,
+  parseSpec,
+  secretValueRule,
+  withoutUndefined,
+} from "../../config";
 import type { KubeObject } from "../../manifests";
 import { type LastSpec, withFixedValues } from "./fixed-values";
 import { isDeferred, mapInput } from "./inputs";
@@ -54,7 +61,7 @@ export class ClusterArgs {
     const current = withoutUndefined(args, isDeferred);
     // If the namespace comes from another resource, that resource creates it.
     const whole = isDeferred(args.namespace) ? { createNamespace: false, ...current } : current;
-    const reader = { component, parse: parseSpec, decidingOnly, secretRule: IN_KUBERNETES, warn };
+    const reader = { component, parse: parseSpec, decidingOnly, secretRule: secretValueRule(), warn };
     const { shape, real, awaits } = readArgs(whole, opts, reader);
     const spec = mapInput(real, (parsed) => parsed.spec);
     const assume = async (found: Args): Promise<Args> => withFixedValues(found, await last(), warn);

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type ConfigProblem, describeProblem, withKeyPrefix, wrapWarning } from "../../config";
+import { type ConfigProblem, describeProblem, PULUMI_TERMS, useTerms, wrapWarning } from "../../config";
 
 /** The runs that have read the stack config. With the Automation API, several runs share one process. */
 const runs = new WeakSet<object>();
@@ -12,6 +12,7 @@ function thisRun(): object {
 /** From now on, messages name config keys with the project's prefix. */
 export function useProjectPrefix(): void {
   runs.add(thisRun());
+  useTerms(() => ({ ...PULUMI_TERMS, keyPrefix: `${keyPrefix() ?? "etcd"}:` }));
 }
 
 /** The prefix that the user must type; undefined if it is `etcd`, or if the arguments are not from the stack config. */
@@ -20,5 +21,5 @@ export function keyPrefix(): string | undefined {
 }
 
 export function warningText(problem: ConfigProblem): string {
-  return wrapWarning(withKeyPrefix(describeProblem(problem), keyPrefix()));
+  return wrapWarning(describeProblem(problem));
 }

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isDeciding, type ParsedConfig, withoutUndefined } from "../../config";
+import { isDeciding, keyName, type ParsedConfig, withoutUndefined } from "../../config";
 import { deferredValues, isDeferred } from "./inputs";
 import { readingArgsOf } from "./run-error";
 import { refuse, secretProblems } from "./secrets";
@@ -75,7 +75,7 @@ function emptyProblems(deferred: [path: string, value: unknown][]): pulumi.Outpu
     .map(([path, value]) =>
       pulumi
         .output(value as object | undefined)
-        .apply((known) => (known === undefined ? [`etcd:${path} = an empty Output: ${rule}`] : [])),
+        .apply((known) => (known === undefined ? [`${keyName(path)} = an empty Output: ${rule}`] : [])),
     );
   return pulumi.all(found).apply((problems) => problems.flat());
 }
@@ -88,7 +88,7 @@ export function refuseDeciding(
 ): void {
   const rule = "must be known when the program runs, because it decides which resources exist. Use a plain value";
   const paths = deferred.map(([path]) => path);
-  const problems = paths.filter((path) => decides(path)).map((path) => `etcd:${path} = an Output: ${rule}`);
+  const problems = paths.filter((path) => decides(path)).map((path) => `${keyName(path)} = an Output: ${rule}`);
   readingArgsOf(component, () => refuse(problems));
 }
 

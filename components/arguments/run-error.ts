@@ -1,13 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { ConfigError, withKeyPrefix } from "../../config";
-import { keyPrefix } from "./key-prefix";
+import { ConfigError } from "../../config";
 
 /**
  * An error that Pulumi prints without a stack trace. Its message is read-only: when an Output fails, the SDK would
  * prepend the name of every property that uses the Output.
  */
-export function runError(text: string): pulumi.RunError {
-  const message = withKeyPrefix(text, keyPrefix());
+export function runError(message: string): pulumi.RunError {
   return Object.defineProperty(new pulumi.RunError(message), "message", { get: () => message, set: () => {} });
 }
 

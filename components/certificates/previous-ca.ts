@@ -1,4 +1,4 @@
-import { type CaSpec, describeProblem, isSameCa, problem } from "../../config";
+import { type CaSpec, describeProblem, isSameCa, keyName, problem } from "../../config";
 import { runError } from "../arguments/run-error";
 
 /**
@@ -10,7 +10,7 @@ export function casToKeep(previous: CaSpec[], current: CaSpec | undefined): CaSp
   const replaced = previous.find(({ generation }) => generation === current?.generation);
   if (current && replaced && !isSameCa(replaced, current)) {
     const rule = "cannot keep the old CA if its subject or key changes within one generation";
-    const fix = `Set etcd:tls.ca.generation to ${Math.max(...previous.map(({ generation }) => generation)) + 1} as well`;
+    const fix = `Set ${keyName("tls.ca.generation")} to ${Math.max(...previous.map(({ generation }) => generation)) + 1} as well`;
     throw runError(describeProblem(problem("tls.pauseCAChange", true, rule, fix)));
   }
   return previous.filter((each) => each !== replaced);

@@ -1,4 +1,4 @@
-import { applicationSecrets, ConfigError, type EtcdSpec, isDnsLabel } from "../../config";
+import { applicationSecrets, ConfigError, type EtcdSpec, isDnsLabel, keyName } from "../../config";
 import { isDeferred } from "../arguments/inputs";
 import type { EtcdClientOptions } from "../certificates/client-types";
 
@@ -8,7 +8,7 @@ export function readClientOptions(
   options: EtcdClientOptions,
 ): { name: string; mountPath: string; plaintext: boolean } {
   if (typeof application !== "string" || application === "")
-    refuse("client(name)", application, "must be plain text", "Pass the name of an entry of etcd:tls.clients");
+    refuse("client(name)", application, "must be plain text", `Pass the name of an entry of ${keyName("tls.clients")}`);
   const { volumeName: name = "etcd", mountPath, plaintext = false, ...others } = options ?? {};
   const path = (option: string): string => `${callOf(application)}.${option}`;
   for (const key of Object.keys(others))
@@ -36,7 +36,7 @@ export function assertAccess(spec: EtcdSpec, application: string, plaintext: boo
       `${callOf(application)}.plaintext`,
       true,
       "the members accept only TLS",
-      "Set etcd:tls.client.alsoPlaintext, or remove this option",
+      `Set ${keyName("tls.client.alsoPlaintext")}, or remove this option`,
     );
   if (!plaintext && tls.client.auth === "required") assertCertificate(spec, application);
 }
@@ -45,10 +45,9 @@ export function assertCertificate(spec: EtcdSpec, application: string): void {
   const names = Object.keys(applicationSecrets(spec));
   if (names.includes(application)) return;
   const others = names.length > 0 ? `, or use one of its names: ${names.join(", ")}` : "";
-  const usual = `Add { name: ${JSON.stringify(application)} } to etcd:tls.clients${others}`;
-  const given =
-    "With etcd:tls.secrets, mount a certificate of your own and the ConfigMap named in the trustBundleName output";
-  const fix = !spec.tls ? "Ask for its files only while etcd:tls is set" : spec.tls.secrets ? given : usual;
+  const usual = `Add { name: ${JSON.stringify(application)} } to ${keyName("tls.clients")}${others}`;
+  const given = `With ${keyName("tls.secrets")}, mount a certificate of your own and the ConfigMap named in the trustBundleName output`;
+  const fix = !spec.tls ? `Ask for its files only while ${keyName("tls")} is set` : spec.tls.secrets ? given : usual;
   refuse(callOf(application), undefined, "the cluster has no certificate for this application", fix);
 }
 

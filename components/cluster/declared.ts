@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { EtcdSpec } from "../../config";
+import { type EtcdSpec, keyName } from "../../config";
 import { runError } from "../arguments/run-error";
 
 /**
@@ -16,12 +16,12 @@ export function declareOnce({ name, namespace, createNamespace }: EtcdSpec, prov
   declared.set(run, known);
   if (known.has(`${namespace}/${name}`)) {
     throw runError(
-      `etcd:name = "${name}": this program declares two clusters with this name in namespace ${namespace}. Change the name or the namespace of one of them`,
+      `${keyName("name")} = "${name}": this program declares two clusters with this name in namespace ${namespace}. Change the name or the namespace of one of them`,
     );
   }
   if (createNamespace && known.has(namespace)) {
     throw runError(
-      `etcd:createNamespace = true: another cluster of this program creates the namespace ${namespace}. Pass that cluster's \`namespace\` output as this cluster's namespace`,
+      `${keyName("createNamespace")} = true: another cluster of this program creates the namespace ${namespace}. Pass that cluster's \`namespace\` output as this cluster's namespace`,
     );
   }
   known.add(`${namespace}/${name}`);

@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { withCode, withKeyPrefix } from "../../config";
-import { keyPrefix } from "../arguments/key-prefix";
+import { withCode } from "../../config";
 import type { Membership } from "../resources/dynamic";
 
 /** With this exit code, Pulumi's language host adds no message of its own to those that the program has logged. */
@@ -16,8 +15,7 @@ export function failIfOutageIsNear(membership: Membership): void {
   membership.outages.apply(async (found) => {
     // Ignore findings that a previous update left in the state.
     if (!found || found.at < startedAt) return;
-    for (const line of found.lines)
-      await pulumi.log.error(withCode("ETCD_OUTAGE_NEAR", withKeyPrefix(line, keyPrefix())), membership);
+    for (const line of found.lines) await pulumi.log.error(withCode("ETCD_OUTAGE_NEAR", line), membership);
     // An inline Automation API program shares its process, so leave the exit code alone. The logged error fails it.
     if (process.env.PULUMI_NODEJS_MONITOR) process.exitCode = ERROR_WAS_LOGGED;
   });

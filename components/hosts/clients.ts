@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { applicationAlias, applicationOf, describeProblem } from "../../config";
+import { applicationAlias, applicationOf, describeProblem, keyName } from "../../config";
 import { readingArgsOf, runError } from "../arguments/run-error";
 import { inBase64 } from "../certificates/client-files";
 import type { EtcdClient } from "../certificates/client-types";
@@ -34,9 +34,9 @@ function leafOf(application: string, leaves: OwnLeaf[]): OwnLeaf {
   if (leaf) return leaf;
   const names = leaves.flatMap(({ alias }) => applicationOf(alias) ?? []);
   const others =
-    names.length > 0 ? `, or use one of its names: ${names.join(", ")}` : ", which needs etcd:tls.ca or caKey";
+    names.length > 0 ? `, or use one of its names: ${names.join(", ")}` : `, which needs ${keyName("tls.ca")} or caKey`;
   const quoted = JSON.stringify(application);
-  const fix = `Add { name: ${quoted} } to etcd:tls.clients${others}`;
+  const fix = `Add { name: ${quoted} } to ${keyName("tls.clients")}${others}`;
   throw runError(
     describeProblem({ path: `client(${quoted})`, rule: "the cluster has no certificate for this application", fix }),
   );

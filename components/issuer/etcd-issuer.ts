@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { IN_KUBERNETES, isDecidingForIssuer, issuerRefOf, type ParsedIssuer, parseIssuer } from "../../config";
+import { isDecidingForIssuer, issuerRefOf, type ParsedIssuer, parseIssuer, secretValueRule } from "../../config";
 import { isDeferred, mapInput } from "../arguments/inputs";
 import type { EtcdIssuerArgs } from "../arguments/issuer-args";
 import { warningText } from "../arguments/key-prefix";
@@ -46,7 +46,7 @@ export class EtcdIssuer extends ObjectParent {
       parse: (known) => parseIssuer(name, known),
       decidingOnly,
       isDeciding: isDecidingForIssuer,
-      secretRule: IN_KUBERNETES,
+      secretRule: secretValueRule(),
       warn: (problem) => pulumi.log.warn(warningText(problem), this),
     };
     const taken = takeArguments(this, { ...args });

@@ -1,4 +1,4 @@
-import { hasUnknown, same } from "../../config";
+import { hasUnknown, pathName, same } from "../../config";
 import {
   accountStep,
   Cluster,
@@ -82,5 +82,7 @@ function unlessRefused(error: Error, { report }: ProviderPorts, { awaits }: Awai
   if (!(error instanceof Refusal)) return void expected(error, "no-answer");
   // The program itself may create a user's Secret later in this update.
   if (!awaits || !error.problems.every(({ missing }) => missing)) throw error;
-  report.plan(error.problems.map(({ path, rule }) => `${path}: ${rule}. It must exist when the update needs it`));
+  report.plan(
+    error.problems.map(({ path, rule }) => `${pathName(path)}: ${rule}. It must exist when the update needs it`),
+  );
 }

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { ConfigError, type EtcdSpec } from "../../config";
+import { ConfigError, type EtcdSpec, PULUMI_TERMS, pathName, useTerms } from "../../config";
 import {
   awaitPrerequisites,
   Cluster,
@@ -19,7 +19,6 @@ import { configureAccess } from "./access";
 import { type Connection, isReconnected, WrongGuess } from "./connection";
 import { mayDeleteUnreachable } from "./delete-unreachable";
 import { logged } from "./engine-log";
-import { noteKeyPrefix, prefixed } from "./key-prefix";
 import { EngineReport } from "./report";
 import { Command, type Session } from "./session";
 
@@ -212,6 +211,11 @@ export function provider<I extends CommonInputs, P>(
   };
 }
 
+/** A provider process serves one stack, which has one prefix. */
+function noteKeyPrefix({ keyPrefix }: CommonInputs): void {
+  if (keyPrefix !== undefined) useTerms(() => ({ ...PULUMI_TERMS, keyPrefix: `${keyPrefix}:` }));
+}
+
 export type CheckResult = { inputs: Record<string, unknown>; failures: { property: string; reason: string }[] };
 
 /** Inputs that do not reach the state. */
@@ -225,7 +229,7 @@ export function failWithCode(cause: Error): never {
   const isExpectedError =
     cause instanceof ConfigError || cause instanceof Refusal || codeOf(cause) !== "ETCD_UNEXPECTED";
   // Create a new error, because several resources can fail with the same one.
-  throw Object.assign(new Error(prefixed(failureText(cause)), { cause }), {
+  throw Object.assign(new Error(failureText(cause), { cause }), {
     stack: isExpectedError ? "" : cause.stack,
   });
 }
@@ -269,7 +273,7 @@ function notKnownYet(unknown: string[]): string {
 }
 
 function reasons(error: unknown): string[] {
-  const text = prefixed(failureText(error));
+  const text = failureText(error);
   return error instanceof Refusal || error instanceof ConfigError ? text.split("\n") : [text];
 }
 
@@ -318,7 +322,7 @@ export async function pendingPrerequisites(
   const demand = spec.hosts
     ? "The hosts must be ready when the update needs them"
     : "It must exist when the update needs it";
-  const notes = missing.map(({ path, rule }) => `${path}: ${rule}. ${demand}`);
+  const notes = missing.map(({ path, rule }) => `${pathName(path)}: ${rule}. ${demand}`);
   if (missing.some((each) => !isNeededLater(each, spec)))
     return notes.map((note) => `${note}; the remaining steps are planned during the update`);
   if (notes.length > 0) tell?.(notes);

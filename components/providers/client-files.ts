@@ -1,4 +1,4 @@
-import { applicationOf, certificateOf, type EtcdSpec, type LeafAlias } from "../../config";
+import { applicationOf, certificateOf, type EtcdSpec, keyName, type LeafAlias } from "../../config";
 import { Cluster, type PlanStep } from "../../engine";
 import { type CommonInputs, UNKNOWN } from "./base";
 import type { ProviderPorts } from "./ports";
@@ -66,5 +66,5 @@ function changesCaAtOnce(steps: PlanStep[]): boolean {
 }
 
 function lateCopy(alias: LeafAlias): string {
-  return `copies of the files of ${applicationOf(alias)} get the new CA only at the end of this update, so their applications lose access until then. To avoid that, set etcd:tls.pauseCAChange for this update, and remove it in the next. See docs/applications.md#in-another-namespace`;
+  return `copies of the files of ${applicationOf(alias)} get the new CA only at the end of this update, so their applications lose access until then. To avoid that, set ${keyName("tls.pauseCAChange")} for this update, and remove it in the next. See docs/applications.md#in-another-namespace`;
 }

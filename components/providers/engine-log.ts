@@ -1,7 +1,6 @@
 import type * as Grpc from "@grpc/grpc-js";
 import type * as Protobuf from "protobufjs";
 import { engineAddress } from "./engine-connection";
-import { prefixed } from "./key-prefix";
 
 /** A message for the user, about one resource. */
 export interface LogLine {
@@ -25,7 +24,7 @@ let hasExplained = false;
 
 /** Shows a line to the user. Never fails: if the engine does not accept it, it goes to stderr, which the CLI prints. */
 export function log(line: LogLine): void {
-  waiting.push({ ...line, message: prefixed(line.message) });
+  waiting.push(line);
   const address = engineAddress();
   if (address) sending ??= sendWaiting(address);
   else printWaiting("no argument of the provider process is its address");

@@ -1,4 +1,4 @@
-import { CodedError, same, withCode } from "../../config";
+import { CodedError, keyName, same, withCode } from "../../config";
 import { type ExistingObjects, type LiveWorkload, otherOwners, sharedManagers, type WorkloadPlace } from "../../engine";
 import { OWNER } from "../../manifests";
 import { configuredAccess } from "./access";
@@ -90,7 +90,7 @@ export function claimPlace(
   )
     throw new CodedError(
       "ETCD_NAME_IN_USE",
-      `etcd:name = "${name}": this program declares two clusters with this name in namespace ${namespace}, and their providers lead to the same Kubernetes cluster. Correct the context of one provider, or change a name`,
+      `${keyName("name")} = "${name}": this program declares two clusters with this name in namespace ${namespace}, and their providers lead to the same Kubernetes cluster. Correct the context of one provider, or change a name`,
     );
   declared.push(own);
 }

@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { codedProblem } from "../../config";
+import { codedProblem, keyName } from "../../config";
 import { type Clock, LONGEST_CLOCK_WAIT_MS, Refusal } from "../../engine";
 import { isUnknown } from "./base";
 import type { EngineReport } from "./report";
@@ -57,6 +57,6 @@ function tooFarAhead(aheadMs: number): Refusal {
 
 function notValidYet(key: string, start: number): Refusal {
   const rule = `a new certificate is not valid before ${new Date(start).toISOString()}, because the clock of the machine that issued it was ahead of the cluster's`;
-  const fix = `Correct that clock. Then give etcd:${key} a new value, or wait until that time`;
+  const fix = `Correct that clock. Then give ${keyName(key)} a new value, or wait until that time`;
   return new Refusal([codedProblem("ETCD_CLOCK_SKEW", "tls.ca", undefined, rule, fix)]);
 }

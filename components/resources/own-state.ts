@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { withCode, wrapWarning } from "../../config";
+import { keyName, withCode, wrapWarning } from "../../config";
 import { runError } from "../arguments/run-error";
 import { fromWire } from "../state/wire";
 import { ifPresent } from "./known";
@@ -48,7 +48,7 @@ export async function readLastUpdate(
     throw runError(
       withCode(
         "ETCD_STATE_UNREADABLE",
-        `etcd:tls.pauseCAChange = true: needs the stack's state to keep the old CA, but it could not be read (${failure}). Check the access to the backend, and run the command again`,
+        `${keyName("tls.pauseCAChange")} = true: needs the stack's state to keep the old CA, but it could not be read (${failure}). Check the access to the backend, and run the command again`,
       ),
     );
   });

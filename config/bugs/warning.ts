@@ -1,5 +1,6 @@
 import { type ConfigProblem, problem } from "../problems";
 import { versionInTag } from "../rules";
+import { keyName } from "../terms";
 import type { EtcdSpec } from "../types";
 import { isAtLeast, minorOf, newestPatch } from "../versions";
 import { bugsOf } from "./affected";
@@ -38,8 +39,18 @@ export function bugWarning(spec: EtcdSpec, facts: BugFacts = {}): ConfigProblem 
   if (spec.hosts) return problem("binary", undefined, rule, fixOnHosts(spec, target, facts));
   // The spec cannot distinguish the default image from the same image set explicitly.
   return spec.image === `quay.io/coreos/etcd:v${spec.version}`
-    ? problem("version", undefined, rule, `Set etcd:version to ${target}, and remove etcd:image if it is set`)
-    : problem("image", undefined, rule, `Set etcd:image to an image of etcd ${target}, and etcd:version to ${target}`);
+    ? problem(
+        "version",
+        undefined,
+        rule,
+        `Set ${keyName("version")} to ${target}, and remove ${keyName("image")} if it is set`,
+      )
+    : problem(
+        "image",
+        undefined,
+        rule,
+        `Set ${keyName("image")} to an image of etcd ${target}, and ${keyName("version")} to ${target}`,
+      );
 }
 
 function listed(bugs: EtcdBug[]): string {
@@ -55,10 +66,10 @@ function listed(bugs: EtcdBug[]): string {
 
 /** On hosts, `version` installs nothing, and replacing the binary in place restarts no member. */
 function fixOnHosts({ hosts }: EtcdSpec, target: string, { installed, isCopied }: BugFacts): string {
-  const restart = "etcd:rollout.restart to a new value";
+  const restart = `${keyName("rollout.restart")} to a new value`;
   if (isCopied)
-    return `Set etcd:binary.file and etcd:binary.sha256 to those of etcd ${target}, and etcd:version to ${target}`;
+    return `Set ${keyName("binary.file")} and ${keyName("binary.sha256")} to those of etcd ${target}, and ${keyName("version")} to ${target}`;
   if (installed !== undefined && minorOf(installed) === minorOf(target) && isAtLeast(installed, target))
-    return `The hosts have etcd ${installed} already. To run it, set etcd:version to ${installed}, and ${restart}`;
-  return `Install etcd ${target} as ${hosts!.binary} on every host. Then set etcd:version to ${target}, and ${restart}`;
+    return `The hosts have etcd ${installed} already. To run it, set ${keyName("version")} to ${installed}, and ${restart}`;
+  return `Install etcd ${target} as ${hosts!.binary} on every host. Then set ${keyName("version")} to ${target}, and ${restart}`;
 }

@@ -1,5 +1,6 @@
 import { qualifiedUsers } from "../qualified-users";
 import { applicationOf, certificateOf, certificateSource, ownCertificates } from "../source";
+import { keyName } from "../terms";
 import type { EtcdSpec, TlsSpec } from "../types";
 import { diffSpecs } from "./diff";
 import { isAdmissionChange, isIssuerChange } from "./kinds";
@@ -41,16 +42,15 @@ export function accessAfter(old: EtcdSpec | undefined, next: EtcdSpec): Access {
 
 /** Each certificate source has its own default Secret names, so the user may not expect the rename. */
 function renamedSecrets(old: TlsSpec, next: TlsSpec): string[] {
-  const pause =
-    "To keep them connected, set `etcd:tls.pauseCAChange: true` in this update, move them, and remove the key in a second update";
+  const pause = `To keep them connected, set \`${keyName("tls.pauseCAChange")}: true\` in this update, move them, and remove the key in a second update`;
   const keepsSource = certificateSource(old) === certificateSource(next);
   const advice = keepsSource ? "" : `. ${pause}`;
   return (old.clients ?? []).flatMap(({ alias, secretName }) => {
     const later = certificateOf(next, alias)?.secretName ?? secretName;
     if (later === secretName) return [];
     if (next.pauseCAChange && !keepsSource)
-      return `etcd:tls.clients[${applicationOf(alias)}]: move the pods from Secret ${secretName} to ${later} before you remove etcd:tls.pauseCAChange`;
-    return `etcd:tls.clients[${applicationOf(alias)}]: this update deletes Secret ${secretName}, and pods must mount ${later} instead. Until they do, they cannot restart${advice}`;
+      return `${keyName("tls.clients")}[${applicationOf(alias)}]: move the pods from Secret ${secretName} to ${later} before you remove ${keyName("tls.pauseCAChange")}`;
+    return `${keyName("tls.clients")}[${applicationOf(alias)}]: this update deletes Secret ${secretName}, and pods must mount ${later} instead. Until they do, they cannot restart${advice}`;
   });
 }
 
@@ -59,12 +59,12 @@ function lostPeerLimit({ tls: old, defaults }: EtcdSpec, next: EtcdSpec): string
   const { tls } = next;
   if (!old?.peer || !tls || tls.peer) return [];
   const causes = {
-    "with etcd:tls.secrets": defaults && !old.secrets && tls.secrets,
-    "without etcd:defaults": defaults && !next.defaults,
-    "without etcd:tls.issuer": old.issuer && !tls.issuer,
+    [`with ${keyName("tls.secrets")}`]: defaults && !old.secrets && tls.secrets,
+    [`without ${keyName("defaults")}`]: defaults && !next.defaults,
+    [`without ${keyName("tls.issuer")}`]: old.issuer && !tls.issuer,
   };
   const [cause] = Object.entries(causes).find(([, applies]) => applies) ?? [];
-  const fix = "To keep that, set etcd:tls.peer.membersOnly to true";
+  const fix = `To keep that, set ${keyName("tls.peer.membersOnly")} to true`;
   return cause ? [`${cause}, port 2380 no longer admits only members. ${fix}`] : [];
 }
 
@@ -72,11 +72,11 @@ function lostPeerLimit({ tls: old, defaults }: EtcdSpec, next: EtcdSpec): string
 function gatewayWarnings({ tls, auth }: EtcdSpec): string[] {
   const gateway = "etcd's HTTP gateway (/v3/..., which APISIX and Patroni use)";
   if (tls?.client.allowedNames)
-    return [`with etcd:tls.client.allowedNames, ${gateway} does not work. See docs/security.md`];
+    return [`with ${keyName("tls.client.allowedNames")}, ${gateway} does not work. See docs/security.md`];
   if (!auth?.enabled || tls?.client.auth !== "required" || tls.clients?.some(({ commonName }) => !commonName))
     return [];
   return [
-    `with etcd:auth.enabled, ${gateway} refuses client certificates that have a common name. Give such clients an entry in etcd:tls.clients with commonName: "", and a password`,
+    `with ${keyName("auth.enabled")}, ${gateway} refuses client certificates that have a common name. Give such clients an entry in ${keyName("tls.clients")} with commonName: "", and a password`,
   ];
 }
 
@@ -84,7 +84,7 @@ function gatewayWarnings({ tls, auth }: EtcdSpec): string[] {
 function metricsWarnings({ tls, monitoring }: EtcdSpec): string[] {
   if (!tls?.client.allowedNames || !monitoring?.tls) return [];
   return [
-    "with etcd:tls.client.allowedNames, the port of etcd:monitoring.tls refuses the metrics exporter's certificate. Remove one of the two keys. See docs/monitoring.md",
+    `with ${keyName("tls.client.allowedNames")}, the port of ${keyName("monitoring.tls")} refuses the metrics exporter's certificate. Remove one of the two keys. See docs/monitoring.md`,
   ];
 }
 
@@ -117,12 +117,12 @@ function sharedIssuerWarnings({ auth, extraArgs }: EtcdSpec, tls: TlsSpec): stri
   const open = [
     ...(tls.client.allowedNames || auth?.enabled || has(/^client-cert-allowed-/)
       ? []
-      : ["etcd:tls.client.allowedNames"]),
-    ...(tls.peer || has(/^peer-cert-allowed-/) ? [] : ["etcd:tls.peer.membersOnly"]),
+      : [keyName("tls.client.allowedNames")]),
+    ...(tls.peer || has(/^peer-cert-allowed-/) ? [] : [keyName("tls.peer.membersOnly")]),
   ];
   if (!shared || open.length === 0) return [];
   return [
-    `every certificate of ${shared.kind} ${shared.name}, from any namespace, can read and change the data. Use etcd:tls.issuer with its own root, or set ${open.join(" and ")}. See docs/security.md`,
+    `every certificate of ${shared.kind} ${shared.name}, from any namespace, can read and change the data. Use ${keyName("tls.issuer")} with its own root, or set ${open.join(" and ")}. See docs/security.md`,
   ];
 }
 
@@ -136,6 +136,6 @@ function withoutUser(spec: EtcdSpec): string[] {
     .filter(({ commonName }) => !users.includes(commonName))
     .map(
       ({ alias, commonName }) =>
-        `etcd:tls.clients[${applicationOf(alias)}]: etcd:auth.users has no user ${JSON.stringify(commonName)}, so etcd denies the requests of this certificate. Add the user, or correct commonName`,
+        `${keyName("tls.clients")}[${applicationOf(alias)}]: ${keyName("auth.users")} has no user ${JSON.stringify(commonName)}, so etcd denies the requests of this certificate. Add the user, or correct commonName`,
     );
 }

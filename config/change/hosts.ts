@@ -1,5 +1,6 @@
 import { withoutToken } from "../names";
 import { type ConfigProblem, problem } from "../problems";
+import { keyName } from "../terms";
 import type { EtcdSpec, HostSpec } from "../types";
 import { promotionFloor, promotionRisk } from "../versions";
 import { isRestore } from "./kinds";
@@ -68,14 +69,14 @@ export function* hostListProblems(old: EtcdSpec, next: EtcdSpec): Iterable<Confi
   for (const host of moved) yield* moveProblems(old, next, host);
   if (added.length > 0 && removed.length > 0 && !isRestore(old, next)) {
     const rule = `cannot remove ${namesOf(removed)} and add ${namesOf(added)} in one update`;
-    const fix = "Make two updates. To move a member to another machine, keep its name and set etcd:rollout.replace";
+    const fix = `Make two updates. To move a member to another machine, keep its name and set ${keyName("rollout.replace")}`;
     yield problem("hosts", undefined, rule, fix);
   }
   yield* combinationProblems(old, next);
   const floor = promotionFloor(next.version);
   if (added.length > 0 && floor !== undefined) {
     const rule = `requires etcd ${floor} or later to add members, because ${promotionRisk(next.version)}`;
-    yield problem("hosts", undefined, rule, `Set etcd:version to ${floor} or later first`);
+    yield problem("hosts", undefined, rule, `Set ${keyName("version")} to ${floor} or later first`);
   }
 }
 
@@ -95,7 +96,7 @@ function* moveProblems(old: EtcdSpec, next: EtcdSpec, { name, address }: HostSpe
   const rule = "cannot be changed on its own while the cluster is running: the member is registered with its address";
   const other =
     replace !== undefined && withoutToken(replace) !== name ? ` (it names ${withoutToken(replace)} now)` : "";
-  const fix = `Set it back to ${back}. To move the member to this machine, name ${name} in etcd:rollout.replace${other}, with a new value; move one member per update`;
+  const fix = `Set it back to ${back}. To move the member to this machine, name ${name} in ${keyName("rollout.replace")}${other}, with a new value; move one member per update`;
   yield problem(`hosts[${name}].address`, address, rule, fix);
 }
 
@@ -108,12 +109,12 @@ function* combinationProblems(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigPro
   const [other] = Object.entries(others).find(([, differs]) => differs) ?? [];
   if (other !== undefined) {
     const rule = "must be changed in a separate update, because it adds or removes members";
-    yield problem("hosts", undefined, rule, `Change it in one update and etcd:${other} in another`);
+    yield problem("hosts", undefined, rule, `Change it in one update and ${keyName(other)} in another`);
   }
   const first = old.hosts!.members[0]!.name;
   const admits = old.tls?.peer ? "tls.peer.membersOnly" : old.tls?.client.allowedNames && "tls.client.allowedNames";
   if (admits && first !== next.hosts!.members[0]!.name) {
-    const rule = `must begin with ${first}: with etcd:${admits}, the members know each other by this name`;
+    const rule = `must begin with ${first}: with ${keyName(admits)}, the members know each other by this name`;
     const off = old.tls?.peer ? "set that key to false" : "remove that key";
     yield problem("hosts", undefined, rule, `Keep ${first} first, or ${off} in a separate update beforehand`);
   }

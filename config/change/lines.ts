@@ -1,4 +1,5 @@
 import { applicationOf, certificateOf, certificateSource, ownCertificates } from "../source";
+import { terms } from "../terms";
 import type { EtcdSpec, LeafAlias, TlsSpec } from "../types";
 import { configKey, diffSpecs } from "./diff";
 import { followsHosts, hostChanges, hostLines } from "./hosts";
@@ -52,7 +53,7 @@ function lines(fields: FieldChange[]): string[] {
     .map(({ path, old, new: next }) => `${configKey(path)}: ${change(asWritten(path, old), asWritten(path, next))}`);
   const more = all.length - MAX_LINES;
   if (more <= 0) return all;
-  return [...all.slice(0, MAX_LINES), `and ${more} more fields (pulumi preview --json shows the whole spec)`];
+  return [...all.slice(0, MAX_LINES), `and ${more} more fields (${terms().wholeSpec})`];
 }
 
 function asWritten(path: string, value: unknown): unknown {

@@ -1,6 +1,7 @@
 import { type ConfigProblem, problem } from "../problems";
 import { allowedNameProblems, electionKey, electionTimes } from "../rules";
 import { certificateOf, certificateSource, leafPath, ownCertificates } from "../source";
+import { keyName, terms } from "../terms";
 import type { EtcdSpec } from "../types";
 import { jumpProblem, minorOf } from "../versions";
 import { configKey } from "./diff";
@@ -63,7 +64,7 @@ export function isMoved(old: EtcdSpec, next: EtcdSpec): boolean {
 
 function* keptNamespace(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProblem> {
   if (!old.createNamespace || next.createNamespace || old.namespace !== next.namespace) return;
-  const rule = "must stay true, because Pulumi would delete the namespace and everything in it";
+  const rule = `must stay true, because ${terms().applier} would delete the namespace and everything in it`;
   yield problem("createNamespace", false, rule, "Set it back to true");
 }
 
@@ -90,14 +91,14 @@ function* versionProblems(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[])
   const other = isTlsToggled ? "tls" : changes.find(({ path }) => path.startsWith("tls."))?.path;
   if (other === undefined) return;
   const rule = "must be changed in a separate update, because it changes the minor release of etcd";
-  yield problem("version", next.version, rule, `Change it in one update and etcd:${other} in another`);
+  yield problem("version", next.version, rule, `Change it in one update and ${keyName(other)} in another`);
 }
 
 /** Immutable fields of an existing Service. */
 function* serviceProblems({ service: old }: EtcdSpec, { service: next }: EtcdSpec): Iterable<ConfigProblem> {
   const staysBalanced = old?.type === "LoadBalancer" && next?.type === "LoadBalancer";
   if (staysBalanced && old.loadBalancerClass !== next.loadBalancerClass) {
-    const rule = "cannot be changed while etcd:service.type is LoadBalancer";
+    const rule = `cannot be changed while ${keyName("service.type")} is LoadBalancer`;
     const fix = "Set the type to ClusterIP in one update, and change the class in the next one";
     yield problem("service.loadBalancerClass", next.loadBalancerClass, rule, fix);
   }
@@ -115,14 +116,14 @@ function* severalOperations(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[
   const protocol = changes.find(isProtocolChange);
   const other = reissue ?? protocol;
   if (isRotation(old, next)) {
-    const fix = `Rotate in one update and change etcd:${configKey(other?.path ?? "")} in another`;
+    const fix = `Rotate in one update and change ${keyName(configKey(other?.path ?? ""))} in another`;
     if (other) yield problem("tls.rotate", next.tls?.rotate, rule, fix);
   } else if (reissue && protocol) {
     yield problem(
       protocol.path,
       protocol.new,
       rule,
-      `Change it in one update and etcd:${configKey(reissue.path)} in another`,
+      `Change it in one update and ${keyName(configKey(reissue.path))} in another`,
     );
   }
 }
@@ -189,7 +190,7 @@ function* keptSecrets(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProblem> {
   const taken = ownCertificates(old.tls).map(({ secretName }) => secretName);
   for (const { alias, secretName } of ownCertificates(next.tls)) {
     if (!taken.includes(secretName)) continue;
-    const rule = `must change together with the source of certificates (etcd:tls.${sourceKey(old)} before, etcd:tls.${sourceKey(next)} now), because the old source writes to this Secret until the update ends`;
+    const rule = `must change together with the source of certificates (${keyName("tls")}.${sourceKey(old)} before, ${keyName("tls")}.${sourceKey(next)} now), because the old source writes to this Secret until the update ends`;
     yield problem(`${leafPath(alias)}.secretName`, secretName, rule, "Choose another name, or remove the key");
   }
 }

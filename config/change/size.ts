@@ -2,6 +2,7 @@ import { MAX_REPLICAS } from "../input";
 import { memberDnsNames } from "../names";
 import { peerServiceHosts } from "../peer-services";
 import { type ConfigProblem, problem } from "../problems";
+import { keyName } from "../terms";
 import type { EtcdSpec } from "../types";
 import { promotionFloor, promotionRisk } from "../versions";
 import { configKey, diffSpecs } from "./diff";
@@ -42,12 +43,12 @@ export function* sizeProblems(old: EtcdSpec, next: EtcdSpec, others: FieldChange
   const other = !old.tls !== !next.tls ? "tls" : isRotation(old, next) ? "tls.rotate" : operationIn(others);
   if (other !== undefined) {
     const rule = "must be changed in a separate update, because it adds or removes members";
-    yield problem("replicas", next.replicas, rule, `Change it in one update and etcd:${other} in another`);
+    yield problem("replicas", next.replicas, rule, `Change it in one update and ${keyName(other)} in another`);
   }
   const floor = promotionFloor(next.version);
   if (next.replicas > old.replicas && floor !== undefined) {
     const rule = `requires etcd ${floor} or later to add members, because ${promotionRisk(next.version)}`;
-    yield problem("replicas", next.replicas, rule, `Set etcd:version to ${floor} or later first`);
+    yield problem("replicas", next.replicas, rule, `Set ${keyName("version")} to ${floor} or later first`);
   }
 }
 

@@ -1,5 +1,6 @@
 import { quantityValue } from "../formats";
 import { type ConfigProblem, problem } from "../problems";
+import { keyName } from "../terms";
 import type { EtcdSpec } from "../types";
 
 /** Kubernetes can only expand volumes, and members can only move to a named StorageClass. */
@@ -28,7 +29,7 @@ function smallerRule(before: string): string {
 export function* backupVolumeProblems({ backup: old }: EtcdSpec, { backup: next }: EtcdSpec): Iterable<ConfigProblem> {
   const [before, after] = [old?.volume, next?.volume];
   if (!before || !after || "claim" in before || "claim" in after) return;
-  const other = "or create another PersistentVolumeClaim and name it in etcd:backup.volume.claim";
+  const other = `or create another PersistentVolumeClaim and name it in ${keyName("backup.volume.claim")}`;
   if (before.class !== after.class) {
     const back = before.class === undefined ? "Remove it" : `Set it back to ${JSON.stringify(before.class)}`;
     const rule = "cannot be changed once the volume exists";

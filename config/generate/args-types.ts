@@ -1,5 +1,5 @@
 import { KUBERNETES_TYPE, type SchemaNode } from "../input";
-import { RESERVED_POD_FIELDS } from "../kubernetes";
+import { reservedPodFields } from "../kubernetes";
 
 export interface ArgsTypes {
   /** Name and comment of the interface with all keys. */
@@ -48,7 +48,7 @@ export function argsTypes(schema: SchemaNode, { name, description, prefix = "", 
   function typeOf(node: SchemaNode, path: string): string {
     const kubernetesType = node[KUBERNETES_TYPE] as string | undefined;
     if (kubernetesType === "PodSpec")
-      return `Omit<core.v1.PodSpec, ${scalarType({ enum: Object.keys(RESERVED_POD_FIELDS) })}>`;
+      return `Omit<core.v1.PodSpec, ${scalarType({ enum: Object.keys(reservedPodFields()) })}>`;
     if (kubernetesType) return kubernetesType.includes(".") ? kubernetesType : `core.v1.${kubernetesType}`;
     if (node.properties) {
       const section = interfaceFor(node, path);

@@ -2,6 +2,7 @@ import * as z from "zod";
 import { type Check, flag, list, section, text } from "../fields";
 import { durationSeconds } from "../formats";
 import { SIGN_METHODS } from "../jwt";
+import { keyName } from "../terms";
 import { GO_DURATION, NOT_EMPTY, OBJECT_NAME } from "./certificate";
 
 /** etcd allows any bytes in a key, but a config has no use for them. */
@@ -13,8 +14,8 @@ const PRINTABLE: Check<string> = {
 
 const NOT_ROOT: Check<string> = {
   test: (v) => v !== "root",
-  rule: "must not be root, which is configured by etcd:auth.secretName",
-  fix: "Remove it from the list",
+  rule: "must not be root",
+  fix: () => `Remove it from the list: ${keyName("auth.secretName")} configures root`,
 };
 
 const permission = section({

@@ -2,6 +2,7 @@ import * as z from "zod";
 import { CHECK_NAMES } from "../check-names";
 import { type Check, check, flag, list, mapOf, scalar, section, text, wholeNumber } from "../fields";
 import { durationSeconds, isDnsSubdomain, isServiceName, semver } from "../formats";
+import { keyName } from "../terms";
 import { isSupported, OLDEST_VERSION } from "../versions";
 import { auth } from "./auth";
 import { backup } from "./backup";
@@ -87,7 +88,7 @@ const ENV_NAME: Check<string>[] = [
   {
     test: (v) => !v.startsWith("ETCD_"),
     rule: "must not begin with ETCD_, because etcd exits if a flag and its variable are both set",
-    fix: "Set the flag in etcd:extraArgs instead",
+    fix: () => `Set the flag in ${keyName("extraArgs")} instead`,
   },
   { test: (v) => v !== "POD_NAME", rule: "is set by pulumi-etcd", fix: "Choose another name" },
 ];

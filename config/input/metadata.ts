@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { type Check, check, mapOf, scalar, section } from "../fields";
 import { isDnsSubdomain } from "../formats";
+import { keyName } from "../terms";
 
 /** A qualified name, as in Kubernetes: an optional DNS domain and `/`, then a name. */
 const LABEL_KEY: Check<string> = {
@@ -67,7 +68,7 @@ const NOT_STEERING: Check<string> = {
     !/^(pulumi\.com|(apps|batch|statefulset|service|kubectl|pv|volume|volume\.beta)\.kubernetes\.io)\//.test(v) &&
     !["job-name", "controller-uid", "kubernetes.io/metadata.name"].includes(v),
   rule: "is reserved: Kubernetes or Pulumi would act on it, so it cannot be on every object",
-  fix: "Choose another name, or set it for one kind of object, as with etcd:service.annotations",
+  fix: () => `Choose another name, or set it for one kind of object, as with ${keyName("service.annotations")}`,
 };
 
 /** Kubernetes allows 256 KiB. A PVC carries the annotations twice, and other tools need space too. */

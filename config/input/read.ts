@@ -4,22 +4,19 @@ import { fromJson } from "../fields";
 import { containsPrivateKey } from "../pem";
 import { ConfigError, type ConfigProblem, keyPath, problem, withoutContents } from "../problems";
 import { suggestion } from "../suggestion";
+import { keyName, terms } from "../terms";
 import { type SchemaNode, schemaOf } from "./json-schema";
 import { NOT_RESERVED } from "./reserved-flags";
 
-const TO_ISSUER_REF = "etcd:tls.issuer creates an issuer. To use an existing issuer, write etcd:tls.issuerRef instead";
-
-/** Unknown keys that are not typos: fields of KubeDB's ReconfigureTLS request, or of a similarly named section. */
-const MISPLACED = new Map(
-  Object.entries({
-    "tls.rotateCertificates":
-      'It is KubeDB\'s request to rotate. Remove it, and run `pulumi config set --path tls.rotate "$(date +%F)"`: each new value rotates once',
-    "tls.issuer.name": TO_ISSUER_REF,
-    "tls.issuer.kind": TO_ISSUER_REF,
-    "tls.remove":
-      "It is KubeDB's request to remove TLS. Remove the whole section instead: `pulumi config rm tls`. To keep TLS, remove only this key",
-  }),
-);
+/** The fix for an unknown key that is no typo, but a field of KubeDB's ReconfigureTLS request or of a similar section. */
+function misplaced(path: string): string | undefined {
+  if (path === "tls.rotateCertificates")
+    return `It is KubeDB's request to rotate. Remove it, and ${terms().setKey("tls.rotate", '"$(date +%F)"')}: each new value rotates once`;
+  if (path === "tls.remove")
+    return `It is KubeDB's request to remove TLS. Remove the whole section instead: ${terms().removeKey("tls")}. To keep TLS, remove only this key`;
+  if (path !== "tls.issuer.name" && path !== "tls.issuer.kind") return undefined;
+  return `${keyName("tls.issuer")} creates an issuer. To use an existing issuer, write ${keyName("tls.issuerRef")} instead`;
+}
 
 type Issue = z.core.$ZodIssue;
 
@@ -40,8 +37,7 @@ export function readConfig<T extends z.ZodType>(schema: T, raw: Record<string, u
 /** Without `--path`, Pulumi stores a whole path as one key. */
 function forgottenPath(key: string, known: string[]): string | undefined {
   const [, section = ""] = /^(\w+)[.[][^'`]*$/.exec(key) ?? [];
-  if (!known.includes(section)) return undefined;
-  return `Run \`pulumi config rm '${key}'\`, and then \`pulumi config set --path '${key}' VALUE\``;
+  return known.includes(section) ? terms().nestKey(key) : undefined;
 }
 
 function problemsOf(issue: Issue, raw: unknown, schema: z.ZodType): ConfigProblem[] {
@@ -57,7 +53,7 @@ function problemsOf(issue: Issue, raw: unknown, schema: z.ZodType): ConfigProble
     return issue.keys.map((key) => {
       const path = [...issue.path, key];
       const withPath = issue.path.length === 0 ? forgottenPath(key, known) : undefined;
-      const fix = MISPLACED.get(keyPath(path)) ?? withPath ?? suggestion(key, known);
+      const fix = misplaced(keyPath(path)) ?? withPath ?? suggestion(key, known);
       // Its value may be a credential, whatever its name is.
       return problem(keyPath(path), undefined, "is not a known config key", fix);
     });

@@ -1,4 +1,5 @@
 import { flag, list, text } from "../fields";
+import { keyName } from "../terms";
 import { canonicalWorkload } from "./workload-ref";
 
 /** The keys of `tls.clients[]` that say how an application gets new files. */
@@ -7,7 +8,8 @@ export const restartKeys = {
     text({
       test: (v) => canonicalWorkload(v) !== undefined,
       rule: "must name a Deployment, StatefulSet or DaemonSet in the cluster's namespace, as kind/name",
-      fix: "Write a value such as `deployment/storefront`. For clients elsewhere, use etcd:tls.pauseCAChange",
+      fix: () =>
+        `Write a value such as \`deployment/storefront\`. For clients elsewhere, use ${keyName("tls.pauseCAChange")}`,
     }),
   )
     .optional()

@@ -1,2 +1,2 @@
 export { conformed, kubernetesFindings } from "./fields";
-export { RESERVED_POD_FIELDS } from "./reserved-pod-fields";
+export { reservedPodFields } from "./reserved-pod-fields";

@@ -1,6 +1,7 @@
 import { ownMemberName } from "../names";
 import { type ConfigProblem, problem } from "../problems";
 import { certificateOf, leafPath, ownCertificates, roleOf } from "../source";
+import { keyName } from "../terms";
 import type { EtcdSpec } from "../types";
 import { isAtLeast } from "../versions";
 import { flagsBeside } from "./flags-beside";
@@ -18,27 +19,27 @@ export function* admissionProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   const { auth, allowedNames } = spec.tls?.client ?? {};
   if (!allowedNames) return;
   if (auth === "none") {
-    const rule = "cannot be combined with etcd:tls.client.auth = none: clients then present no certificate";
+    const rule = `cannot be combined with ${keyName("tls.client.auth")} = none: clients then present no certificate`;
     yield problem(ALLOWED_NAMES, allowedNames, rule, "Remove one of the two");
   }
   if (!isAtLeast(spec.version, WITH_LISTS)) {
     const rule = `requires etcd ${WITH_LISTS} or later: older releases accept only one name`;
-    yield problem(ALLOWED_NAMES, allowedNames, rule, `Set etcd:version to ${WITH_LISTS} or later first`);
+    yield problem(ALLOWED_NAMES, allowedNames, rule, `Set ${keyName("version")} to ${WITH_LISTS} or later first`);
   }
   yield* flagsBeside(spec, ["client-cert-allowed-hostname"], ALLOWED_NAMES, "Move its names there");
 }
 
 function* peerProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
-  const turnOff = `set etcd:${MEMBERS_ONLY} to false`;
+  const turnOff = `set ${keyName(MEMBERS_ONLY)} to false`;
   const flags = ["peer-cert-allowed-cn", "peer-cert-allowed-hostname"];
   yield* flagsBeside(spec, flags, MEMBERS_ONLY, `Remove it, or ${turnOff}`);
   if (spec.migrate) {
-    const rule = "cannot be combined with etcd:migrate, because it would refuse the members of the other StatefulSet";
+    const rule = `cannot be combined with ${keyName("migrate")}, because it would refuse the members of the other StatefulSet`;
     yield problem(
       MEMBERS_ONLY,
       true,
       rule,
-      "Set it to false until these members have left and etcd:migrate is removed",
+      `Set it to false until these members have left and ${keyName("migrate")} is removed`,
     );
   }
   const member = ownMemberName(spec);

@@ -1,5 +1,6 @@
 import type { ClusterConfig } from "../input";
 import { type ConfigProblem, problem } from "../problems";
+import { keyName } from "../terms";
 import type { EtcdSpec, StorageCa } from "../types";
 
 /** Mutually exclusive `backup` keys, and a volume that is unsuitable for snapshots. */
@@ -18,19 +19,19 @@ export function* backupProblems(
       yield problem(`backup.${key}.ca`, ca, "must have either `configMap` or `secret`", "Set exactly one");
   }
   if (s3 && remote)
-    yield problem("backup.remote", remote, "cannot be combined with etcd:backup.s3", "Remove one of the two");
+    yield problem("backup.remote", remote, `cannot be combined with ${keyName("backup.s3")}`, "Remove one of the two");
   yield* retentionProblems(retention);
   if (s3 || remote) {
     const key = (["claim", "size", "class"] as const).find((each) => volume[each] !== undefined);
     if (!key) return;
-    const rule = `cannot be combined with etcd:backup.${s3 ? "s3" : "remote"}: snapshots are either in a volume or in a bucket`;
+    const rule = `cannot be combined with ${keyName("backup")}.${s3 ? "s3" : "remote"}: snapshots are either in a volume or in a bucket`;
     return yield problem(`backup.volume.${key}`, volume[key], rule, "Remove one of the two");
   }
   const { claim } = volume;
   if (claim === undefined) return;
   for (const key of ["size", "class"] as const) {
     if (volume[key] === undefined) continue;
-    const rule = `applies only to a new volume, but etcd:backup.volume.claim names an existing one: ${claim}`;
+    const rule = `applies only to a new volume, but ${keyName("backup.volume.claim")} names an existing one: ${claim}`;
     yield problem(`backup.volume.${key}`, volume[key], rule, "Remove one of the two");
   }
   if (!claim.startsWith(`data-${name}-`)) return;
@@ -43,6 +44,6 @@ export function* retentionProblems({
   age,
 }: NonNullable<ClusterConfig["backup"]>["retention"]): Iterable<ConfigProblem> {
   if (count === undefined || age === undefined) return;
-  const rule = "cannot be combined with etcd:backup.retention.count";
+  const rule = `cannot be combined with ${keyName("backup.retention.count")}`;
   yield problem("backup.retention.age", age, rule, "Remove one of the two");
 }

@@ -2,6 +2,7 @@ import { quantityValue } from "../formats";
 import type { ClusterConfig } from "../input";
 import { memberHost } from "../names";
 import { type ConfigProblem, joinPath, problem } from "../problems";
+import { keyName } from "../terms";
 import type { EtcdSpec } from "../types";
 import { minorOf } from "../versions";
 import { admissionProblems, admissionWarnings } from "./admission";
@@ -36,10 +37,10 @@ export function* clusterProblems(config: ClusterConfig, spec: EtcdSpec): Iterabl
   }
   if (host.length > 253) {
     const rule = `results in a member DNS name of ${host.length} characters; the limit is 253`;
-    yield problem("clusterDomain", spec.clusterDomain, rule, "Shorten etcd:name or etcd:namespace");
+    yield problem("clusterDomain", spec.clusterDomain, rule, `Shorten ${keyName("name")} or ${keyName("namespace")}`);
   }
   if (kind === "StatefulSet" && podPlacementPolicy !== undefined) {
-    const fix = "Remove it, or set etcd:workload.kind to PetSet";
+    const fix = `Remove it, or set ${keyName("workload.kind")} to PetSet`;
     yield problem("workload.podPlacementPolicy", podPlacementPolicy, "cannot be combined with a StatefulSet", fix);
   }
   yield* limitProblems(spec);
@@ -62,7 +63,7 @@ export function* clusterProblems(config: ClusterConfig, spec: EtcdSpec): Iterabl
   yield* riskyFlagProblems(spec);
   yield* imageProblems(config, spec);
   if (config.tls?.minVersion === "TLS1.3" && spec.extraArgs["tls-max-version"] === "TLS1.2") {
-    const rule = "must not be older than etcd:tls.minVersion, which is TLS1.3: etcd would not start";
+    const rule = `must not be older than ${keyName("tls.minVersion")}, which is TLS1.3: etcd would not start`;
     yield problem("extraArgs.tls-max-version", "TLS1.2", rule, "Remove one of the two");
   }
 }
@@ -73,7 +74,12 @@ function* limitProblems({ resources: { requests, limits } }: EtcdSpec): Iterable
     const request = requests[name];
     if (request === undefined || quantityValue(request)! <= quantityValue(limit)!) continue;
     const rule = `must not be less than the request, which is ${request}`;
-    yield problem(joinPath("resources.limits", name), limit, rule, "Raise the limit or lower etcd:resources.requests");
+    yield problem(
+      joinPath("resources.limits", name),
+      limit,
+      rule,
+      `Raise the limit or lower ${keyName("resources.requests")}`,
+    );
   }
 }
 
@@ -90,12 +96,12 @@ function* imageProblems({ image, version }: ClusterConfig, spec: EtcdSpec): Iter
     yield problem("version", undefined, rule, "Set it to the image's etcd version");
   }
   if (tagged !== undefined && minorOf(tagged) !== minorOf(spec.version)) {
-    const rule = `has etcd ${tagged}, but etcd:version is ${spec.version}: both must have the same minor version`;
+    const rule = `has etcd ${tagged}, but ${keyName("version")} is ${spec.version}: both must have the same minor version`;
     yield problem(
       "image",
       image,
       rule,
-      "Remove etcd:version if the image is right. Otherwise change or remove etcd:image",
+      `Remove ${keyName("version")} if the image is right. Otherwise change or remove ${keyName("image")}`,
     );
   }
 }
@@ -104,7 +110,7 @@ function* imageProblems({ image, version }: ClusterConfig, spec: EtcdSpec): Iter
 export function* warnings(spec: EtcdSpec): Iterable<ConfigProblem> {
   const { replicas, version, image, tls } = spec;
   if (replicas % 2 === 0) {
-    const rule = `gives the same fault tolerance as ${spec.hosts ? "" : "etcd:replicas = "}${replicas - 1}, because an even number of members needs a larger majority`;
+    const rule = `gives the same fault tolerance as ${spec.hosts ? "" : `${keyName("replicas")} = `}${replicas - 1}, because an even number of members needs a larger majority`;
     yield problem(
       spec.hosts ? "hosts.length" : "replicas",
       replicas,
@@ -115,7 +121,7 @@ export function* warnings(spec: EtcdSpec): Iterable<ConfigProblem> {
   const tagged = versionInTag(image);
   if (tagged !== undefined && tagged !== version) {
     const rule = `differs from the version in the image's tag, ${tagged}`;
-    yield problem("version", version, rule, "Remove etcd:version if the tag is right");
+    yield problem("version", version, rule, `Remove ${keyName("version")} if the tag is right`);
   }
   yield* podSpecWarnings(spec);
   yield* settingsWarnings(spec);

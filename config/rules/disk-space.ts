@@ -1,6 +1,7 @@
 import { quotaOf } from "../capacity";
 import { quantityValue } from "../formats";
 import { type ConfigProblem, problem } from "../problems";
+import { keyName } from "../terms";
 import type { EtcdSpec } from "../types";
 
 const GI = 1024 ** 3;
@@ -18,10 +19,10 @@ export function* diskSpaceWarnings(spec: EtcdSpec): Iterable<ConfigProblem> {
   const most = quotaOf(spec);
   const needed = (2 * most + WAL) / USABLE;
   if (spec.hosts || quantityValue(storage.size)! >= needed) return;
-  const lack = `needs space for a second copy of the database, which etcd:storage.size (${storage.size}) does not have when the database nears its quota`;
+  const lack = `needs space for a second copy of the database, which ${keyName("storage.size")} (${storage.size}) does not have when the database nears its quota`;
   const fix = Number.isFinite(needed)
-    ? `Raise etcd:storage.size to ${Math.ceil(needed / GI)}Gi, or lower the quota`
-    : "Limit the database with etcd:settings.quota, instead of the flag in etcd:extraArgs";
+    ? `Raise ${keyName("storage.size")} to ${Math.ceil(needed / GI)}Gi, or lower the quota`
+    : `Limit the database with ${keyName("settings.quota")}, instead of the flag in ${keyName("extraArgs")}`;
   if (defragmentAtStart !== undefined && quantityValue(defragmentAtStart)! < most) {
     const rule = `${lack}: a member that cannot defragment does not start`;
     yield problem("settings.defragmentAtStart", defragmentAtStart, rule, `${fix}, or remove this key`);

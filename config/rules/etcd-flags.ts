@@ -1,5 +1,6 @@
 import { type ConfigProblem, joinPath, problem, type RuleAndFix } from "../problems";
 import { suggestion } from "../suggestion";
+import { keyName } from "../terms";
 import type { EtcdSpec } from "../types";
 import { isAtLeast, isNewerMinor, type Minor, minorOf } from "../versions";
 import { dependentFlagProblems } from "./dependent-flags";
@@ -145,7 +146,7 @@ export function* flagProblems(
 function backportProblem(flag: string, release: string | undefined): RuleAndFix | undefined {
   const first = BACKPORTED[flag];
   if (!first || !release || isAtLeast(release, first)) return undefined;
-  return unknown(release, ` (${first} is the first release with it)`, "Remove it, or raise etcd:version");
+  return unknown(release, ` (${first} is the first release with it)`, `Remove it, or raise ${keyName("version")}`);
 }
 
 /** Why a minor release of etcd exits on a flag; undefined if it starts, or if the release is too new to tell. */

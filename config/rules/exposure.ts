@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type ClusterConfig, DEFAULT_SERVICE_TYPE } from "../input";
 import { type ConfigProblem, problem } from "../problems";
+import { keyName } from "../terms";
 import type { ServiceSpec } from "../types";
 
 /** Fields that the API server accepts only for some Service types. */
@@ -17,7 +18,7 @@ export function* serviceProblems(service: ServiceSpec): Iterable<ConfigProblem> 
   for (const [field, types] of NEEDS_TYPE) {
     if (service[field] === undefined || (type && types.includes(type))) continue;
     const rule = `needs a Service of type ${types.join(" or ")}`;
-    yield problem(`service.${field}`, service[field], rule, "Remove it, or change etcd:service.type");
+    yield problem(`service.${field}`, service[field], rule, `Remove it, or change ${keyName("service.type")}`);
   }
   if (ipFamilies.length > 1 && ipFamilyPolicy === "SingleStack") {
     const fix = "Choose PreferDualStack, or one IP family";
@@ -45,7 +46,7 @@ function* outsideWarnings({ service, tls }: ClusterConfig): Iterable<ConfigProbl
   const { type } = service;
   if (!tls) {
     const rule = "lets clients outside the Kubernetes cluster connect, without encryption and without certificates";
-    yield problem("service.type", type, rule, "Add etcd:tls");
+    yield problem("service.type", type, rule, `Add ${keyName("tls")}`);
     return;
   }
   const { dnsNames = [], ipAddresses = [] } = tls.certificates.find(({ alias }) => alias === "server") ?? {};

@@ -1,5 +1,6 @@
 import { asTlsInput, type HostsConfig } from "../input";
 import { type ConfigProblem, problem } from "../problems";
+import { keyName } from "../terms";
 import type { Alias, EtcdSpec, TlsSpec } from "../types";
 import { admissionProblems } from "./admission";
 import { retentionProblems } from "./backup";
@@ -47,7 +48,7 @@ export function* hostsProblems(
     yield problem("tls.ca", undefined, rule, "Keep one of the two");
     return;
   }
-  const rule = "requires etcd:tls.ca or caKey: the program provides the certificates";
+  const rule = `requires ${keyName("tls.ca")} or caKey: the program provides the certificates`;
   const fix = "Remove it, or set one of the two";
   if (tls.clients?.length) yield problem("tls.clients", undefined, rule, fix);
   if (tls.certificates.length > 0) yield problem("tls.certificates", undefined, rule, fix);
@@ -57,7 +58,7 @@ export function* hostsProblems(
 
 /** `caKey` is a source of certificates, like `tls.ca` and `certificates`. */
 export function* caKeyProblems({ tls }: HostsConfig, provided: readonly Alias[]): Iterable<ConfigProblem> {
-  const other = tls?.ca ? "etcd:tls.ca" : provided.length > 0 ? "certificates" : undefined;
+  const other = tls?.ca ? keyName("tls.ca") : provided.length > 0 ? "certificates" : undefined;
   const fix = `To sign with the CA in \`ca\`, remove ${other}. Otherwise remove caKey`;
   if (other) yield problem("caKey", undefined, `cannot be combined with ${other}`, fix);
 }
@@ -66,7 +67,7 @@ function* loopbackProblems({ hosts, settings }: EtcdSpec): Iterable<ConfigProble
   if (!hosts!.plaintextOnLoopback) return;
   const path = "tls.client.plaintextOnLoopback";
   if (settings?.httpPort !== undefined) {
-    const rule = "cannot be combined with etcd:settings.httpPort: a gRPC-only port cannot serve both schemes";
+    const rule = `cannot be combined with ${keyName("settings.httpPort")}: a gRPC-only port cannot serve both schemes`;
     yield problem(path, true, rule, "Remove one of the two");
   }
   const shared = hosts!.members.find(({ listenAddress }) => /^(127\..*|0\.0\.0\.0|::)$/.test(listenAddress));
@@ -76,14 +77,14 @@ function* loopbackProblems({ hosts, settings }: EtcdSpec): Iterable<ConfigProble
     path,
     true,
     rule,
-    "Set its listenAddress to the host's IP address, or use etcd:tls.client.alsoPlaintext",
+    `Set its listenAddress to the host's IP address, or use ${keyName("tls.client.alsoPlaintext")}`,
   );
 }
 
 function* directoryProblems(directory: string, others: Record<string, string>): Iterable<ConfigProblem> {
   for (const [key, folder] of Object.entries(others)) {
     if (!`${directory}/`.startsWith(`${folder}/`)) continue;
-    const rule = `must not be in etcd:${key} (${folder}), where updates delete files`;
+    const rule = `must not be in ${keyName(key)} (${folder}), where updates delete files`;
     yield problem("backup.directory", directory, rule, "Choose another directory, preferably on another disk");
   }
 }
@@ -94,9 +95,9 @@ function* binaryProblems({ path, file, sha256 }: HostsConfig["binary"]): Iterabl
     yield problem("binary.path", path, rule, "Remove one of the two");
   } else if (file !== undefined && sha256 === undefined) {
     const fix = "Set it to the file's `sha256sum`";
-    yield problem("binary.sha256", undefined, "is required with etcd:binary.file", fix);
+    yield problem("binary.sha256", undefined, `is required with ${keyName("binary.file")}`, fix);
   } else if (file === undefined && sha256 !== undefined) {
     const fix = "Write the path of the file, or remove sha256";
-    yield problem("binary.file", undefined, "is required with etcd:binary.sha256", fix);
+    yield problem("binary.file", undefined, `is required with ${keyName("binary.sha256")}`, fix);
   }
 }

@@ -2,6 +2,7 @@ import { durationSeconds } from "../formats";
 import { CERT_MANAGER_GROUP, type IssuerInput, type IssuerRefInput, listedLeaves, type TlsInput } from "../input";
 import { type ConfigProblem, joinPath, problem } from "../problems";
 import { ownCertificates } from "../source";
+import { keyName } from "../terms";
 import type { TlsSpec } from "../types";
 import { keyProblems } from "./certificate";
 
@@ -26,7 +27,7 @@ export function* ownIssuerProblems(tls: TlsInput, spec: TlsSpec): Iterable<Confi
   const issuer = spec.issuer!;
   yield* issuerSettingsProblems(tls.issuer!, "tls.issuer");
   for (const { path, issuerRef } of listedLeaves(tls)) {
-    const rule = "cannot be combined with etcd:tls.issuer, which issues every certificate";
+    const rule = `cannot be combined with ${keyName("tls.issuer")}, which issues every certificate`;
     if (issuerRef) yield problem(`${path}.issuerRef`, issuerRef, rule, "Remove it");
   }
   const leaves = ownCertificates(spec);
@@ -38,6 +39,6 @@ export function* ownIssuerProblems(tls: TlsInput, spec: TlsSpec): Iterable<Confi
   const longest = Math.max(...leaves.map(({ duration = LEAF_DURATION }) => durationSeconds(duration)!));
   if (durationSeconds(issuer.duration)! >= longest) return;
   const rule = `must not be shorter than the longest duration of a certificate, which is ${Math.ceil(longest / 3600)}h`;
-  const fix = "Increase it, or shorten the durations in etcd:tls.certificates and etcd:tls.clients";
+  const fix = `Increase it, or shorten the durations in ${keyName("tls.certificates")} and ${keyName("tls.clients")}`;
   yield problem("tls.issuer.duration", issuer.duration, rule, fix);
 }

@@ -2,6 +2,7 @@ import { durationSeconds } from "../formats";
 import { type CaInput, type ListedLeaf, listedLeaves, type TlsInput } from "../input";
 import { type ConfigProblem, problem } from "../problems";
 import { ownCertificates } from "../source";
+import { keyName } from "../terms";
 import type { CaSpec, LeafSpec, TlsSpec } from "../types";
 import { keyProblems, lifetimeProblems } from "./certificate";
 
@@ -27,16 +28,15 @@ export function* ownCaProblems(tls: TlsInput, spec: TlsSpec): Iterable<ConfigPro
 function* unsupported(certificate: ListedLeaf, path: string): Iterable<ConfigProblem> {
   const { issuerRef, emailAddresses = [], privateKey } = certificate;
   if (issuerRef) {
-    const rule = "cannot be combined with etcd:tls.ca, which issues every certificate";
+    const rule = `cannot be combined with ${keyName("tls.ca")}, which issues every certificate`;
     yield problem(`${path}.issuerRef`, issuerRef, rule, "Remove it");
   }
   if (emailAddresses.length > 0) {
-    const rule = "cannot be combined with etcd:tls.ca: @pulumi/tls supports only DNS names, IP addresses and URIs";
+    const rule = `cannot be combined with ${keyName("tls.ca")}: @pulumi/tls supports only DNS names, IP addresses and URIs`;
     yield problem(`${path}.emailAddresses`, emailAddresses, rule, "Remove it, or use a cert-manager issuer");
   }
   if (privateKey?.rotationPolicy !== undefined) {
-    const rule =
-      "cannot be combined with etcd:tls.ca: a key is kept until etcd:tls.rotate, the algorithm or the size changes";
+    const rule = `cannot be combined with ${keyName("tls.ca")}: a key is kept until ${keyName("tls.rotate")}, the algorithm or the size changes`;
     yield problem(`${path}.privateKey.rotationPolicy`, privateKey.rotationPolicy, rule, "Remove it");
   }
 }
@@ -46,7 +46,7 @@ function* hourProblems(made: CaSpec | LeafSpec, path: string): Iterable<ConfigPr
   const wrong = (["duration", "renewBefore"] as const).find((key) => durationSeconds(made[key]!)! % 3600 !== 0);
   if (wrong) {
     const fix = "Write hours only, such as `8760h`";
-    yield problem(`${path}.${wrong}`, made[wrong], "must be in whole hours with etcd:tls.ca", fix);
+    yield problem(`${path}.${wrong}`, made[wrong], `must be in whole hours with ${keyName("tls.ca")}`, fix);
   } else {
     yield* lifetimeProblems(made.duration!, made.renewBefore, path);
   }
@@ -56,7 +56,7 @@ function* hourProblems(made: CaSpec | LeafSpec, path: string): Iterable<ConfigPr
 function* subjectProblems(subject: CaInput["subject"], path: string): Iterable<ConfigProblem> {
   for (const [key, value] of Object.entries(subject ?? {})) {
     if (key === "streetAddresses" || !Array.isArray(value) || value.length <= 1) continue;
-    yield problem(`${path}.${key}`, value, "must have only one value with etcd:tls.ca", "Keep one");
+    yield problem(`${path}.${key}`, value, `must have only one value with ${keyName("tls.ca")}`, "Keep one");
   }
 }
 
@@ -78,12 +78,12 @@ function* outlivingCertificates(tls: TlsInput, ca: CaSpec, certificates: LeafSpe
     const path = pathOf(tls, alias, "duration");
     if (!path) continue;
     const rule = `must not be longer than the CA's, which is ${ca.duration}`;
-    yield problem(path, duration, rule, "Shorten it, or increase etcd:tls.ca.duration");
+    yield problem(path, duration, rule, `Shorten it, or increase ${keyName("tls.ca.duration")}`);
   }
   const withDefault = tooLong.find(({ alias }) => !pathOf(tls, alias, "duration"));
   if (withDefault) {
     const rule = `must not be shorter than the duration of the ${withDefault.alias} certificate, which is ${withDefault.duration}`;
-    const fix = "Increase it, or set a shorter duration for every certificate in etcd:tls.certificates";
+    const fix = `Increase it, or set a shorter duration for every certificate in ${keyName("tls.certificates")}`;
     yield problem("tls.ca.duration", ca.duration, rule, fix);
   }
 }

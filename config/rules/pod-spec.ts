@@ -1,7 +1,8 @@
 import { isIP } from "node:net";
-import { kubernetesFindings, RESERVED_POD_FIELDS } from "../kubernetes";
+import { kubernetesFindings, reservedPodFields } from "../kubernetes";
 import { memberHost } from "../names";
 import { type ConfigProblem, problem, withoutContents } from "../problems";
+import { keyName } from "../terms";
 import type { EtcdSpec } from "../types";
 
 const PATH = "pod.spec";
@@ -20,11 +21,11 @@ interface Judged {
 export function podSpecProblems(spec: EtcdSpec): ConfigProblem[] {
   const fields = spec.pod?.spec;
   if (!fields) return [];
-  const reserved = Object.entries(RESERVED_POD_FIELDS)
+  const reserved = Object.entries(reservedPodFields())
     .filter(([name]) => name in fields)
     .map(([name, { rule, fix }]) => problem(`${PATH}.${name}`, fields[name], rule, fix));
   const others = Object.fromEntries(
-    Object.entries(fields).filter(([name]) => !Object.hasOwn(RESERVED_POD_FIELDS, name)),
+    Object.entries(fields).filter(([name]) => !Object.hasOwn(reservedPodFields(), name)),
   );
   const unfit = kubernetesFindings("PodSpec", others, PATH, IF_NEWER).flatMap(({ found, mayBeNewer }) =>
     mayBeNewer ? [] : [found],
@@ -62,7 +63,12 @@ function* nameProblems({
 function* hostProblems({ hostNetwork, os, setHostnameAsFQDN }: Judged, spec: EtcdSpec): Iterable<ConfigProblem> {
   if (hostNetwork) {
     const rule = "must be false, because members and the pods that test volumes and snapshots listen on the same ports";
-    yield problem(`${PATH}.hostNetwork`, true, rule, "To reach the members from outside, set etcd:service.type");
+    yield problem(
+      `${PATH}.hostNetwork`,
+      true,
+      rule,
+      `To reach the members from outside, set ${keyName("service.type")}`,
+    );
   }
   if (os && os.name !== "linux")
     yield problem(`${PATH}.os.name`, os.name, "must be linux, because members run only on Linux", "Write `linux`");

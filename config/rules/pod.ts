@@ -1,5 +1,6 @@
 import { fixedPorts, httpPorts } from "../names";
 import { type ConfigProblem, problem } from "../problems";
+import { keyName } from "../terms";
 import type { EtcdSpec, PodSpec } from "../types";
 
 interface Container {
@@ -50,5 +51,5 @@ export function* livenessProblems({ pod, replicas }: EtcdSpec): Iterable<ConfigP
   if (pod?.liveness !== "leader" || replicas !== 2) return;
   const rule =
     "does not help in a two-member cluster: neither has a leader without the other, so a slow restart of one would restart both";
-  yield problem("pod.liveness", pod.liveness, rule, "Write `process`, or set etcd:replicas to 3");
+  yield problem("pod.liveness", pod.liveness, rule, `Write \`process\`, or set ${keyName("replicas")} to 3`);
 }

@@ -1,5 +1,6 @@
 import { memberName, withoutToken } from "../names";
 import { type ConfigProblem, problem } from "../problems";
+import { keyName } from "../terms";
 import type { EtcdSpec } from "../types";
 import { promotionFloor, promotionRisk } from "../versions";
 
@@ -18,13 +19,13 @@ function* restoreProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   if (recover !== undefined) {
     yield* memberProblems(spec, "rollout.recover", recover, "Write the name of the member whose data survived");
     if (snapshot !== undefined) {
-      const rule = "cannot be combined with etcd:backup.restore: the cluster can have only one data source";
+      const rule = `cannot be combined with ${keyName("backup.restore")}: the cluster can have only one data source`;
       yield problem("rollout.recover", recover, rule, "Remove one of the two");
     }
   }
   const floor = promotionFloor(version);
   if ((recover ?? snapshot) === undefined || replicas === 1 || floor === undefined) return;
-  const key = recover === undefined ? "etcd:backup.restore" : "etcd:rollout.recover";
+  const key = recover === undefined ? keyName("backup.restore") : keyName("rollout.recover");
   const rule = `must be ${floor} or later for ${key}, because ${promotionRisk(version)}`;
   yield problem("version", version, rule, `Set it to ${floor} or later, or remove ${key}`);
 }

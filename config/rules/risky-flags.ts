@@ -1,6 +1,7 @@
 import { memberHost } from "../names";
 import { type ConfigProblem, joinPath, problem } from "../problems";
 import { certificateOf } from "../source";
+import { keyName } from "../terms";
 import type { Alias, EtcdSpec } from "../types";
 
 /** Where members in Kubernetes can write: the mount point of their volume. The rest of their file system is read-only. */
@@ -66,7 +67,7 @@ export function* allowedNameProblems(
     if (flags[flag].split(",").some((allowed) => names.some((name) => matches(allowed, name)))) continue;
     const who = { client: "pulumi-etcd", "metrics-exporter": "Prometheus", peer: "each other", server: "" }[alias];
     const rule = `has none of the names in the cluster's ${alias} certificate: members would refuse ${who}`;
-    const fix = `Add a name of the certificate (etcd:tls.certificates[${alias}]) to it, or remove it`;
+    const fix = `Add a name of the certificate (${keyName("tls.certificates")}[${alias}]) to it, or remove it`;
     yield problem(joinPath("extraArgs", flag), flags[flag], rule, fix);
   }
 }
@@ -118,7 +119,12 @@ export function* riskyFlagWarnings({ extraArgs, hosts, tls }: EtcdSpec): Iterabl
     const file = /(^|=)(\/[^,]+)/.exec(extraArgs[flag] ?? "")?.[2];
     if (file === undefined || WRITABLE.test(file) || (!tls && flag !== "auth-token")) continue;
     const rule = `must be a file in the image, because pulumi-etcd mounts none: without ${file}, ${consequence}`;
-    const fix = flag === "auth-token" ? "Use etcd:auth.jwt, or build" : "Build";
-    yield problem(joinPath("extraArgs", flag), extraArgs[flag], rule, `${fix} an image with the file (etcd:image)`);
+    const fix = flag === "auth-token" ? `Use ${keyName("auth.jwt")}, or build` : "Build";
+    yield problem(
+      joinPath("extraArgs", flag),
+      extraArgs[flag],
+      rule,
+      `${fix} an image with the file (${keyName("image")})`,
+    );
   }
 }

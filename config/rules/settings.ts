@@ -4,6 +4,7 @@ import type { ClusterConfig } from "../input";
 import { fixedPorts } from "../names";
 import { type ConfigProblem, joinPath, problem } from "../problems";
 import { chosenFlags, settingFlags } from "../setting-flags";
+import { keyName } from "../terms";
 import type { EtcdSpec, SettingsSpec } from "../types";
 import { diskSpaceWarnings } from "./disk-space";
 import { optionsOf } from "./etcd-flags";
@@ -41,7 +42,7 @@ function* doubledSettings(spec: EtcdSpec): Iterable<ConfigProblem> {
       optionsOf(set.flag, set.value).some((one) => options.includes(one)),
     );
     if (!double) continue;
-    const key = `etcd:settings.${double.key}`;
+    const key = `${keyName("settings")}.${double.key}`;
     const what = flag === "feature-gates" ? `${optionsOf(double.flag, double.value)} from it` : "it";
     yield problem(
       joinPath("extraArgs", flag),
@@ -122,9 +123,8 @@ function placeOf({ settings, extraArgs, version }: EtcdSpec, name: string): [pat
 function* quotaProblems({ settings, storage: { size } }: EtcdSpec): Iterable<ConfigProblem> {
   const quota = settings?.quota;
   if (quota === undefined || !(quantityValue(quota)! > quantityValue(size)!)) return;
-  const rule = `must not be more than etcd:storage.size, which is ${size}: the volume would be full first, and members would stop`;
-  const fix =
-    "Raise etcd:storage.size, or lower the quota. If you have enlarged the volumes since, set `quota-backend-bytes` in etcd:extraArgs instead, in bytes";
+  const rule = `must not be more than ${keyName("storage.size")}, which is ${size}: the volume would be full first, and members would stop`;
+  const fix = `Raise ${keyName("storage.size")}, or lower the quota. If you have enlarged the volumes since, set \`quota-backend-bytes\` in ${keyName("extraArgs")} instead, in bytes`;
   yield problem("settings.quota", quota, rule, fix);
 }
 
@@ -134,7 +134,12 @@ export function* settingsWarnings(spec: EtcdSpec): Iterable<ConfigProblem> {
   yield* diskSpaceWarnings(spec);
   if (quantityValue(quota)! > quantityValue(SUGGESTED_QUOTA)!) {
     const rule = `is more than ${SUGGESTED_QUOTA}, the maximum that etcd suggests: members with a larger database start and recover slowly`;
-    yield problem("settings.quota", quota, rule, "Keep fewer revisions (etcd:settings.autoCompaction), or less data");
+    yield problem(
+      "settings.quota",
+      quota,
+      rule,
+      `Keep fewer revisions (${keyName("settings.autoCompaction")}), or less data`,
+    );
   }
   if (quantityValue(maxRequestSize)! > quantityValue(SUGGESTED_REQUEST)!) {
     const rule = `is more than ${SUGGESTED_REQUEST}, the maximum that etcd suggests: one large request delays all others`;

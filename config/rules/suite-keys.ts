@@ -1,5 +1,6 @@
 import { type ConfigProblem, problem } from "../problems";
 import { certificateSource } from "../source";
+import { keyName } from "../terms";
 import type { CertificateSpec, EtcdSpec, KeySpec } from "../types";
 
 type Algorithm = KeySpec["algorithm"];
@@ -32,7 +33,7 @@ export function* suiteKeyProblems({ tls, extraArgs }: Pick<EtcdSpec, "tls" | "ex
   for (const { alias, privateKey } of tls.certificates.filter(isServed)) {
     if (keys.includes(privateKey.algorithm)) continue;
     const rule = `work only with ${keys.join(" or ")} keys if extraArgs.tls-max-version is TLS1.2, but the ${alias} certificate has an ${privateKey.algorithm} key: every handshake would fail`;
-    const fix = `Set etcd:tls.certificates[${alias}].privateKey.algorithm to ${keys[0]}, add a suite for ${privateKey.algorithm} keys, or allow TLS 1.3`;
+    const fix = `Set ${keyName("tls.certificates")}[${alias}].privateKey.algorithm to ${keys[0]}, add a suite for ${privateKey.algorithm} keys, or allow TLS 1.3`;
     yield problem("tls.cipherSuites", tls.cipherSuites, rule, fix);
   }
 }

@@ -9,6 +9,7 @@ import {
 import { heldSecretName, leafSecretName } from "../names";
 import { type ConfigProblem, problem } from "../problems";
 import { ALIASES, certificateOf, certificateSource } from "../source";
+import { keyName, terms } from "../terms";
 import type { EtcdSpec, TlsSpec } from "../types";
 import { keyProblems, lifetimeProblems } from "./certificate";
 import { issuerRefProblems, LEAF_DURATION, ownIssuerProblems } from "./issuer";
@@ -23,20 +24,18 @@ const CA_SOURCES = ["pem", "configMap", "secret"] as const;
 export function* sourceProblems(tls: TlsInput): Iterable<ConfigProblem> {
   const named = SOURCES.filter((source) => tls[source] !== undefined);
   if (named.length === 0) {
-    const rule = 'is required (KubeDB: "tls.issuerRef is required for Etcd ReconfigureTLS")';
-    const fix =
-      "Name an issuer: `pulumi config set --path 'etcd:tls.issuerRef.name' NAME`, or let the stack create one with etcd:tls.issuer. Without cert-manager, set etcd:tls.ca or etcd:tls.secrets. For plaintext, remove etcd:tls";
-    yield problem("tls.issuerRef", undefined, rule, fix);
+    const fix = `Let the cluster have a CA of its own in cert-manager: ${terms().setKey("tls.issuer.generation", "1")}. To use an existing issuer, set ${keyName("tls.issuerRef")}. Without cert-manager, set ${keyName("tls.ca")} or ${keyName("tls.secrets")}. For plaintext, remove ${keyName("tls")}`;
+    yield problem("tls", undefined, "needs a source of certificates", fix);
   }
   if (named.length > 1) {
     const rule =
       "must have exactly one of issuer, issuerRef, ca and secrets, because certificates come from one source";
-    const keys = named.map((name) => `etcd:tls.${name}`).join(" and ");
+    const keys = named.map((name) => `${keyName("tls")}.${name}`).join(" and ");
     yield problem(
       "tls",
       named,
       rule,
-      `Keep one of ${keys}. To trust the CA of another one, add it to etcd:tls.trustedCAs`,
+      `Keep one of ${keys}. To trust the CA of another one, add it to ${keyName("tls.trustedCAs")}`,
     );
   }
   for (const [index, ca] of tls.trustedCAs.entries()) {
@@ -77,7 +76,12 @@ function* qualifiedNameProblems(tls: TlsSpec): Iterable<ConfigProblem> {
   const fix = 'Rename the application, or set its commonName; with "", it logs in with a password';
   for (const [index, { commonName }] of (tls.clients ?? []).entries()) {
     const refused = (rule: string): ConfigProblem =>
-      problem(`tls.clients[${index}].commonName`, commonName, `${rule} (see etcd:tls.qualifiedNamesOnly)`, fix);
+      problem(
+        `tls.clients[${index}].commonName`,
+        commonName,
+        `${rule} (see ${keyName("tls.qualifiedNamesOnly")})`,
+        fix,
+      );
     if (commonName.length > MAX_COMMON_NAME)
       yield refused(`must have at most ${MAX_COMMON_NAME} bytes, including the domain`);
     if (certificateOf(tls, "server")?.dnsNames.includes(commonName))
@@ -94,7 +98,7 @@ function* restartProblems({ clients = [] }: TlsInput, name: string): Iterable<Co
 }
 
 function* givenSecretProblems(tls: TlsInput, name: string): Iterable<ConfigProblem> {
-  const rule = "cannot be combined with etcd:tls.secrets: those certificates are issued elsewhere";
+  const rule = `cannot be combined with ${keyName("tls.secrets")}: those certificates are issued elsewhere`;
   const fix = "Remove it, and change the certificates where they are issued";
   if (tls.certificates.length > 0) yield problem("tls.certificates", undefined, rule, fix);
   if (tls.clients?.length) yield problem("tls.clients", undefined, rule, fix);
@@ -152,7 +156,7 @@ export function* cipherProblems({
   if (cipherSuites.length === 0) return;
   if (minVersion === "TLS1.3") {
     const rule = "cannot be combined with minVersion TLS1.3, whose suites are not configurable: etcd would not start";
-    yield problem("tls.cipherSuites", cipherSuites, rule, "Remove it, or set etcd:tls.minVersion to TLS1.2");
+    yield problem("tls.cipherSuites", cipherSuites, rule, `Remove it, or set ${keyName("tls.minVersion")} to TLS1.2`);
   } else if (!cipherSuites.some((suite) => HTTP2_SUITES.includes(suite))) {
     const rule = `must have one of the suites that HTTP/2 requires: ${HTTP2_SUITES.join(" or ")}`;
     yield problem("tls.cipherSuites", cipherSuites, rule, "Add one of them");

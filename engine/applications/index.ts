@@ -2,7 +2,7 @@ export { caFileOf, lackingCas, withCas } from "./ca-file";
 export { type CaChanges, findRestart, isActedOn, type Restart, readCaChanges } from "./due";
 export { readLoaded } from "./expiry";
 export { stampOf } from "./loaded";
-export { type ApplicationProblem, findApplicationProblems, PAUSE_KEY } from "./problems";
+export { type ApplicationProblem, findApplicationProblems } from "./problems";
 export { isFinished, type PodSpec, type References, referencesOf } from "./references";
 export { restartApplication, restartStep } from "./restart";
 export { restartToSignIn } from "./sign-in";

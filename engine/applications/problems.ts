@@ -3,6 +3,7 @@ import {
   certificateOf,
   codedProblem,
   type EtcdSpec,
+  keyName,
   leafPath,
   leafSecretName,
   suggestion,
@@ -29,8 +30,6 @@ export interface ApplicationProblem {
   /** Whether the update would lock it out regardless, even with a pause. */
   isCertain?: boolean;
 }
-
-export const PAUSE_KEY = "etcd:tls.pauseCAChange";
 
 export async function findApplicationProblems(
   cluster: KubeCluster,
@@ -78,7 +77,7 @@ function problemOf(application: Application, spec: EtcdSpec, previous: EtcdSpec 
   const old = secrets.includes(secretName) ? undefined : names.find((name) => secrets.includes(name ?? ""));
   if (old) {
     const rule = `uses Secret ${old}, but its certificate belongs in Secret ${secretName} now, so a restart does not help`;
-    const fix = `Mount the new Secret. If the CA is being rotated, set ${PAUSE_KEY} to true for that, and remove the key afterwards`;
+    const fix = `Mount the new Secret. If the CA is being rotated, set ${keyName("tls.pauseCAChange")} to true for that, and remove the key afterwards`;
     return { rule, fix, cutsOff: true };
   }
   const bundle = `ConfigMap ${trustBundleName(spec)}`;
@@ -91,11 +90,11 @@ function problemOf(application: Application, spec: EtcdSpec, previous: EtcdSpec 
   const fixed = whyNotRolling(application);
   if (fixed) {
     // A refusal also blocks the fix to a workload that the same program declares, so suggest the pause.
-    const fix = `Change that. If this stops an update, set ${PAUSE_KEY} to true meanwhile. To restart its pods yourself, do so during that pause, and take the workload out of \`restart\` when you remove the key`;
+    const fix = `Change that. If this stops an update, set ${keyName("tls.pauseCAChange")} to true meanwhile. To restart its pods yourself, do so during that pause, and take the workload out of \`restart\` when you remove the key`;
     return { rule: `cannot be restarted, because ${fixed}`, fix, cutsOff: true };
   }
   if (application.readsBundle || application.getsCaFile) return undefined;
   const rule = `uses neither ${bundle} nor ca.crt of its Secret, so a restart does not give it a new CA`;
-  const fix = `Make it read its CAs from one of them before you rotate the CA, or give it the new CA while ${PAUSE_KEY} is true`;
+  const fix = `Make it read its CAs from one of them before you rotate the CA, or give it the new CA while ${keyName("tls.pauseCAChange")} is true`;
   return { rule, fix, cutsOff: !previous?.tls?.pauseCAChange };
 }

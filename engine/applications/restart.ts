@@ -1,11 +1,10 @@
-import { leafPath } from "../../config";
+import { keyName, leafPath } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { FatalError, type KubeCluster, overdue } from "../cluster";
 import type { PlanStep } from "../plan";
 import { type CaChanges, endangered, type Restart } from "./due";
 import { Evictions } from "./evictions";
 import { outdatedPods, stampName, stampText } from "./loaded";
-import { PAUSE_KEY } from "./problems";
 import type { Application, ApplicationPod } from "./workloads";
 import { type Declared, notRolledOut, readApplications } from "./workloads";
 
@@ -106,14 +105,14 @@ function awaitProgress(
 
 function wayOn({ spec }: KubeCluster, { application, isVital }: Restart): string {
   const lists = (spec.tls?.applications ?? []).filter(({ restart }) => restart?.includes(application.ref));
-  const paths = lists.map(({ alias }) => `etcd:${leafPath(alias)}.restart`).join(" and ");
+  const paths = lists.map(({ alias }) => `${keyName(leafPath(alias))}.restart`).join(" and ");
   const state = isVital
     ? "The members still trust the old and the new CA"
     : "Its old certificate works until it expires";
   // Unless paused, every update waits for the application, and Pulumi changes a workload only after its cluster.
   const fix =
     isVital && !spec.tls?.pauseCAChange
-      ? `Repair the application, then repeat the update. If the fix is in this program, the workload gets it only after the cluster's update: set ${PAUSE_KEY} to true with the fix, update, and then remove the key and update again. Reverting the change restores the old CA`
+      ? `Repair the application, then repeat the update. If the fix is in this program, the workload gets it only after the cluster's update: set ${keyName("tls.pauseCAChange")} to true with the fix, update, and then remove the key and update again. Reverting the change restores the old CA`
       : "Repair the application, then repeat the update";
   return [
     state,

@@ -1,4 +1,4 @@
-import { leafPath } from "../../config";
+import { keyName, leafPath } from "../../config";
 import { FatalError, type KubeCluster, overdue } from "../cluster";
 import { annotateTemplate, awaitNewPods } from "./restart";
 import { type Application, notRolledOut } from "./workloads";
@@ -22,7 +22,7 @@ export async function restartToSignIn(cluster: KubeCluster, application: Applica
     // Only warn, or a fix in the same program, which is applied after the cluster's update, would never reach it.
     if (notRolledOut(application))
       return ports.report.warn?.(`${message}. It was not available before either, so the update continues`);
-    const fix = `Repair the application, then repeat the update. To continue without it, remove it from etcd:${leafPath(application.alias)}.restart`;
+    const fix = `Repair the application, then repeat the update. To continue without it, remove it from ${keyName(leafPath(application.alias))}.restart`;
     throw new FatalError("ETCD_CLIENT_RESTART_FAILED", `${message}. ${fix}`);
   }
 }

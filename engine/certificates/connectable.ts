@@ -1,4 +1,4 @@
-import type { CodedProblem } from "../../config";
+import { type CodedProblem, keyName, pathName } from "../../config";
 import type { SecretMaterial, TlsPort } from "../ports";
 import {
   anchorsOf,
@@ -91,7 +91,7 @@ function namedAfterIssuer({ path, material, commonName }: ComingLeaf): CodedProb
   if (commonName === undefined)
     return { code, path, rule, fix: "Reissue it with a common name that differs from the CA's" };
   const other = commonName ? `server-${commonName}`.slice(0, 64) : "server";
-  const fix = `Give it another common name: \`etcd:tls.certificates: [{alias: server, commonName: ${other}}]\`, or set commonName in the entry for server if there is one`;
+  const fix = `Give it another common name: \`${keyName("tls.certificates")}: [{alias: server, commonName: ${other}}]\`, or set commonName in the entry for server if there is one`;
   return { code, path: "etcd:tls.certificates[server].commonName", value: commonName, rule, fix };
 }
 
@@ -117,6 +117,6 @@ export function rootWarnings({ casPath, settled, leaves, live }: TrustChange, se
   const subject = rootless(settled);
   if (!subject || (live && rootless(live.bundle))) return [];
   return [
-    `the trust bundle has the intermediate CA ${inOneLine(subject)} without its root. etcd and Go clients accept that, but many that use OpenSSL, such as Node.js, do not. For these, add the root to ${casPath}; members then accept every certificate below that root`,
+    `the trust bundle has the intermediate CA ${inOneLine(subject)} without its root. etcd and Go clients accept that, but many that use OpenSSL, such as Node.js, do not. For these, add the root to ${pathName(casPath)}; members then accept every certificate below that root`,
   ];
 }

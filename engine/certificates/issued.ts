@@ -5,6 +5,7 @@ import {
   type IssuerRef,
   type LeafSpec,
   ownCertificates,
+  terms,
 } from "../../config";
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import { FatalError, type KubeCluster, readBundle } from "../cluster";
@@ -55,7 +56,7 @@ export async function assertCertificates(cluster: KubeCluster, settled: string |
     if (!wrong) continue;
     throw new FatalError(
       "ETCD_CERTIFICATE_UNUSABLE",
-      `Secret ${spec.namespace}/${certificate.secretName}: ${wrong}. Run the update again; add --refresh if somebody changed a Secret that the stack had created`,
+      `Secret ${spec.namespace}/${certificate.secretName}: ${wrong}. Run the update again. If somebody has changed that Secret, run ${terms().reapply}`,
     );
   }
 }

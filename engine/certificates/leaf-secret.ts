@@ -1,4 +1,4 @@
-import { heldSecretName, samePem } from "../../config";
+import { heldSecretName, samePem, terms } from "../../config";
 import { caFileOf, lackingCas, withCas } from "../applications";
 import { FatalError, type NamedCluster, platformPorts, readBundle } from "../cluster";
 import type { KubePorts, LeafSecret } from "../ports";
@@ -15,7 +15,7 @@ export async function writeOwnLeaf(cluster: NamedCluster<KubePorts>, leaf: LeafS
   const fault = chainFault(leaf.material.certificate, bundle, { now: cluster.ports.clock.now(), purposes: [] });
   if (fault) {
     const why = fault.unknown
-      ? "the members do not trust the certificate's CA yet. Run the update of the whole stack, without --target or --exclude"
+      ? `the members do not trust the certificate's CA yet. Run ${terms().wholeUpdate}`
       : `the members would refuse it: ${fault.why}`;
     throw new FatalError(
       fault.unknown ? "ETCD_PARTIAL_UPDATE" : "ETCD_CERTIFICATE_UNUSABLE",

@@ -1,4 +1,4 @@
-import { type EtcdSpec, type LeafSpec, leafPath, namespaceDomain } from "../../config";
+import { type EtcdSpec, keyName, type LeafSpec, leafPath, namespaceDomain } from "../../config";
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import { FatalError, type KubeCluster } from "../cluster";
 import { type KubePorts, type LiveIssuer, tolerate } from "../ports";
@@ -73,7 +73,7 @@ export function throwIfFailed(
   const why = probeOf ? refusalOf(condition(object, "Issuing")!) : notIssued(object)!;
   const ref = probeOf?.issuerRef;
   const trial = ref
-    ? `${ref.kind} ${ref.name} did not sign a test certificate for etcd:${leafPath(probeOf.alias)}: `
+    ? `${ref.kind} ${ref.name} did not sign a test certificate for ${keyName(leafPath(probeOf.alias))}: `
     : "";
   throw new FatalError(
     "ETCD_CERTIFICATE_NOT_ISSUED",
@@ -85,8 +85,8 @@ export function throwIfFailed(
 export function namesAdvice(spec: EtcdSpec): string {
   const below = `full names below ${namespaceDomain(spec)}`;
   return spec.tls?.qualifiedNamesOnly
-    ? `have it allow ${below}, which etcd:tls.qualifiedNamesOnly asks for, and the names that your config adds`
-    : `set etcd:tls.qualifiedNamesOnly to true, which asks only for ${below}`;
+    ? `have it allow ${below}, which ${keyName("tls.qualifiedNamesOnly")} asks for, and the names that your config adds`
+    : `set ${keyName("tls.qualifiedNamesOnly")} to true, which asks only for ${below}`;
 }
 
 /** The failure message on one line, without the preamble from cert-manager's issuing controller. */

@@ -1,3 +1,4 @@
+import { keyName } from "../../config";
 import { oldestBackupSeconds } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { tolerate } from "../ports";
@@ -23,7 +24,7 @@ export async function backupNote(cluster: KubeCluster): Promise<string | undefin
   const what = last
     ? `the last good snapshot is ${hours(age)} old (${last})`
     : `no snapshot has succeeded since ${created}, ${hours(age)} ago`;
-  return `${what}, but with etcd:backup.schedule = ${JSON.stringify(spec.backup.schedule)} it should not be older than ${hours(limit)}. \`kubectl -n ${spec.namespace} get cronjobs,jobs,pods\` and the logs of the pods show why`;
+  return `${what}, but with ${keyName("backup.schedule")} = ${JSON.stringify(spec.backup.schedule)} it should not be older than ${hours(limit)}. \`kubectl -n ${spec.namespace} get cronjobs,jobs,pods\` and the logs of the pods show why`;
 }
 
 async function readCronJob(cluster: KubeCluster): Promise<{ last: string | undefined; created: string } | undefined> {

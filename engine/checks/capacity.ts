@@ -1,4 +1,4 @@
-import { type CodedProblem, codedProblem, type EtcdSpec, quantityValue, quotaOf } from "../../config";
+import { type CodedProblem, codedProblem, type EtcdSpec, keyName, quantityValue, quotaOf } from "../../config";
 import { bytes, type Cluster, FULL, type Observation } from "../cluster";
 import { type LivePod, tolerate } from "../ports";
 
@@ -31,7 +31,7 @@ export async function lowerQuotaProblems(
     return [quotaProblem(spec, rule, "Set it back, and lower it when the members answer")];
   }
   const lowered = answers.filter(({ quota }) => quota === undefined || wanted < quota);
-  return overQuota(spec, lowered, "in a separate update (etcd:maintenance.defragment)");
+  return overQuota(spec, lowered, `in a separate update (${keyName("maintenance.defragment")})`);
 }
 
 /** Why new members cannot take the data of these pods. They copy the whole file, with its free space. */

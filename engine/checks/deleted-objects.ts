@@ -1,4 +1,4 @@
-import type { EtcdSpec } from "../../config";
+import { type EtcdSpec, terms } from "../../config";
 import {
   type KubeObject,
   renderDisruptionBudget,
@@ -28,6 +28,6 @@ export async function deletedObjects({ kube }: KubePorts, objects: KubeObject[])
   return objects
     .filter((_, index) => !live[index])
     .map(({ kind, metadata: { namespace, name } }) => {
-      return `${kind} ${namespace ? `${namespace}/` : ""}${name} does not exist. Run \`pulumi up --refresh\`, which creates it again`;
+      return `${kind} ${namespace ? `${namespace}/` : ""}${name} does not exist. Run ${terms().reapply}, which creates it again`;
     });
 }

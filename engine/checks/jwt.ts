@@ -1,5 +1,5 @@
 import { createPrivateKey } from "node:crypto";
-import { type CodedProblem, codedProblem, type JwtSpec } from "../../config";
+import { type CodedProblem, codedProblem, type JwtSpec, keyName } from "../../config";
 import type { KubeCluster } from "../cluster";
 
 const CURVES: Record<string, string> = { ES256: "prime256v1", ES384: "secp384r1", ES512: "secp521r1" };
@@ -27,7 +27,7 @@ export async function jwtProblems(cluster: KubeCluster): Promise<CodedProblem[]>
     return [codedProblem("ETCD_AUTH_FAILED", "auth.jwt.key", key, `${name} has nothing under this name`, fix)];
   }
   const fault = keyFault(Buffer.from(content, "base64").toString(), signMethod);
-  const fix = "Correct the entry, or etcd:auth.jwt.signMethod. `openssl pkey -in FILE` writes a key as etcd reads it";
+  const fix = `Correct the entry, or ${keyName("auth.jwt.signMethod")}. \`openssl pkey -in FILE\` writes a key as etcd reads it`;
   return fault ? [codedProblem("ETCD_AUTH_FAILED", "auth.jwt.key", key, `this entry of ${name} ${fault}`, fix)] : [];
 }
 

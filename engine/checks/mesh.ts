@@ -1,4 +1,4 @@
-import { memberName, PEER_PORT } from "../../config";
+import { keyName, memberName, PEER_PORT } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 
@@ -7,12 +7,12 @@ const MESHES = [
   {
     sidecar: "istio-proxy",
     ports: ["traffic.sidecar.istio.io/excludeInboundPorts", "traffic.sidecar.istio.io/excludeOutboundPorts"],
-    off: 'etcd:jobs.labels["sidecar.istio.io/inject"] to "false"',
+    off: 'jobs.labels["sidecar.istio.io/inject"] to "false"',
   },
   {
     sidecar: "linkerd-proxy",
     ports: ["config.linkerd.io/skip-inbound-ports", "config.linkerd.io/skip-outbound-ports"],
-    off: 'etcd:jobs.annotations["linkerd.io/inject"] to "disabled"',
+    off: 'jobs.annotations["linkerd.io/inject"] to "disabled"',
   },
 ];
 
@@ -34,7 +34,7 @@ export async function memberMeshWarnings(
     const annotations = { ...pod?.metadata.annotations, ...spec.commonMetadata?.annotations, ...spec.pod?.annotations };
     if (!pod || annotations[keys[0]!]?.split(",").some((port) => Number(port) === PEER_PORT)) return [];
     return [
-      `the members' pods have the sidecar ${sidecar}. With TLS, etcd refuses peers that connect through it: set ${keys.join(" and ")} to "${PEER_PORT}" in etcd:pod.annotations, in an update before TLS is added`,
+      `the members' pods have the sidecar ${sidecar}. With TLS, etcd refuses peers that connect through it: set ${keys.join(" and ")} to "${PEER_PORT}" in ${keyName("pod.annotations")}, in an update before TLS is added`,
     ];
   });
 }
@@ -47,9 +47,10 @@ export function jobMeshWarnings(pod: KubeObject | undefined, own: { name: string
   const { containers = [] } = (pod?.spec ?? {}) as { containers?: { name: string }[] };
   const added = containers.filter(({ name }) => !own.some((each) => each.name === name));
   return added.map(({ name }) => {
-    const off =
-      MESHES.find(({ sidecar }) => sidecar === name)?.off ??
-      "what turns it off in etcd:jobs.labels or etcd:jobs.annotations";
+    const mesh = MESHES.find(({ sidecar }) => sidecar === name);
+    const off = mesh
+      ? keyName(mesh.off)
+      : `what turns it off in ${keyName("jobs.labels")} or ${keyName("jobs.annotations")}`;
     return `the pods that take and restore snapshots get the sidecar ${name}. It starts only after they have needed the network, and can keep scheduled snapshots from ending: set ${off}`;
   });
 }

@@ -1,4 +1,4 @@
-import { certificateSource, type EtcdSpec, heldSecretName, leafPath } from "../../config";
+import { certificateSource, type EtcdSpec, heldSecretName, keyName, leafPath } from "../../config";
 import { type LeafTerm, moment, TOO_SHORT_MS, WARN_MS } from "./trust-expiry";
 
 /** A daily job may get no second attempt within this time. */
@@ -19,7 +19,7 @@ export function nearOutages(spec: EtcdSpec, terms: LeafTerm[], now: number): str
 
 function stuckApplication({ alias, ends, loaded }: LeafTerm, now: number): string | undefined {
   if (!loaded?.stuck || ends - now >= WARN_MS) return undefined;
-  return `etcd:${leafPath(alias)}.restart: the certificate that ${loaded.by} has loaded ${expires(ends, now)}, and no update can restart it, because ${loaded.stuck}. Change that and run an update, or replace its pods yourself`;
+  return `${keyName(leafPath(alias))}.restart: the certificate that ${loaded.by} has loaded ${expires(ends, now)}, and no update can restart it, because ${loaded.stuck}. Change that and run an update, or replace its pods yourself`;
 }
 
 function endingLeaf(spec: EtcdSpec, term: LeafTerm, now: number): string | undefined {
@@ -28,17 +28,17 @@ function endingLeaf(spec: EtcdSpec, term: LeafTerm, now: number): string | undef
   if (left >= WARN_MS) return undefined;
   if (renewal)
     return isOverdue(renewal.at, ends, now)
-      ? `etcd:${leafPath(alias)}: the certificate ${expires(ends, now)}, and cert-manager has not renewed it since ${moment(renewal.at)}. Check that cert-manager runs, and read the Events of the Certificate`
+      ? `${keyName(leafPath(alias))}: the certificate ${expires(ends, now)}, and cert-manager has not renewed it since ${moment(renewal.at)}. Check that cert-manager runs, and read the Events of the Certificate`
       : undefined;
   // Certificates are usually renewed when a third of their lifetime is left, however short that is.
   const isLate = left < (ends - begins) / 4;
   if (isHeld)
     return isLate
-      ? `etcd:tls.pauseCAChange: the server certificate in Secret ${heldSecretName(spec)} ${expires(ends, now)}, and the old CA issues no other. Move the clients to the new CA, and remove the key`
+      ? `${keyName("tls.pauseCAChange")}: the server certificate in Secret ${heldSecretName(spec)} ${expires(ends, now)}, and the old CA issues no other. Move the clients to the new CA, and remove the key`
       : undefined;
   const given = spec.tls?.secrets?.[alias as "server"];
   if (!given || !(isLate || (isFirst && left < LAST_CHANCE_MS))) return undefined;
-  return `etcd:tls.secrets.${alias}: the certificate in Secret ${given} ${expires(ends, now)}. Put a renewed one there, and run an update`;
+  return `${keyName("tls.secrets")}.${alias}: the certificate in Secret ${given} ${expires(ends, now)}. Put a renewed one there, and run an update`;
 }
 
 function endingCa(spec: EtcdSpec, term: LeafTerm, now: number): string | undefined {
@@ -50,13 +50,14 @@ function endingCa(spec: EtcdSpec, term: LeafTerm, now: number): string | undefin
   const isRenewed = exchangedFrom !== undefined || (next && next.at < caEnds && !isOverdue(next.at, caEnds, now));
   if (isRenewed || (certificateSource(spec.tls!) === "ca" && !isHeld)) return undefined;
   const when = expires(caEnds, now);
-  if (isHeld) return `etcd:tls.pauseCAChange: the old CA ${when}. Move the clients to the new CA, and remove the key`;
+  if (isHeld)
+    return `${keyName("tls.pauseCAChange")}: the old CA ${when}. Move the clients to the new CA, and remove the key`;
   if (intermediate)
-    return `etcd:tls: the intermediate CA ${intermediate.subject} ${when}. ${intermediate.fix}, and run an update`;
+    return `${keyName("tls")}: the intermediate CA ${intermediate.subject} ${when}. ${intermediate.fix}, and run an update`;
   if (!renewal)
-    return `etcd:tls: the CA of the certificates ${when}. Supply a renewed CA or certificates from another CA, and run an update`;
-  const fix = spec.tls!.issuer ? "Raise etcd:tls.issuer.generation" : "Renew it or choose another issuer";
-  return `etcd:tls: the CA of ${renewal.by.label} ${when}. ${fix}, and run an update`;
+    return `${keyName("tls")}: the CA of the certificates ${when}. Supply a renewed CA or certificates from another CA, and run an update`;
+  const fix = spec.tls!.issuer ? `Raise ${keyName("tls.issuer.generation")}` : "Renew it or choose another issuer";
+  return `${keyName("tls")}: the CA of ${renewal.by.label} ${when}. ${fix}, and run an update`;
 }
 
 /** Warns if cert-manager will change the CA's key and sign with it before a daily update can make the members trust it. */
@@ -66,7 +67,7 @@ function rekeyedCa({ renewal }: LeafTerm, now: number): string | undefined {
   const from = by.renewal!.at;
   const signs = at + Math.max(0, Math.ceil((from - at) / everyMs)) * everyMs;
   if (from <= now || signs - now >= WARN_MS || signs - from >= TOO_SHORT_MS) return undefined;
-  return `etcd:tls: ${by.label} renews its CA with another key on ${moment(from)}, and signs with it before an update can make the members trust it. Set privateKey.rotationPolicy: Never in the Certificate of that CA`;
+  return `${keyName("tls")}: ${by.label} renews its CA with another key on ${moment(from)}, and signs with it before an update can make the members trust it. Set privateKey.rotationPolicy: Never in the Certificate of that CA`;
 }
 
 /** A renewal is overdue once half of the time between the renewal time and the expiry has passed. */

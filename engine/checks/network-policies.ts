@@ -1,4 +1,4 @@
-import { CLIENT_PORT, type EtcdSpec, PEER_PORT } from "../../config";
+import { CLIENT_PORT, type EtcdSpec, keyName, PEER_PORT, terms } from "../../config";
 import { clusterLabels, DNS_PORTS, type KubeObject, labels, renderNetworkPolicy } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { ANY_FAILURE, tolerate } from "../ports";
@@ -56,8 +56,9 @@ export async function deniedConnections(cluster: KubeCluster): Promise<string[]>
 function fixOf({ networkPolicy, migrate }: EtcdSpec): string {
   const page = "See docs/namespaces.md (A namespace that denies all traffic)";
   if (migrate) return `During a migration, allow them in a NetworkPolicy of your own. ${page}`;
-  if (networkPolicy?.egress) return `Add their destinations to the lists of etcd:networkPolicy.egress. ${page}`;
-  return `To allow them, run \`pulumi config set --path networkPolicy.egress '{}'\`. ${page}`;
+  if (networkPolicy?.egress)
+    return `Add their destinations to the lists of ${keyName("networkPolicy.egress")}. ${page}`;
+  return `To allow them, ${terms().setKey("networkPolicy.egress", "'{}'")}. ${page}`;
 }
 
 function connectionsOf(spec: EtcdSpec): Connection[] {

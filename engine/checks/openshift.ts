@@ -1,4 +1,4 @@
-import { type CodedProblem, codedProblem } from "../../config";
+import { type CodedProblem, codedProblem, keyName } from "../../config";
 import { DEFAULT_USER, type KubeObject, podSecurity } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import type { ApiRejection } from "../ports";
@@ -12,8 +12,9 @@ const IDS = ["runAsUser", "fsGroup"] as const;
  */
 const ADMITTED_FOR = "security.openshift.io/validated-scc-subject-type";
 
-export const OPENSHIFT_ADVICE =
-  "Set runAsUser, runAsGroup and fsGroup to null in etcd:pod.securityContext, or first let the pods' ServiceAccount use the SCC nonroot-v2: see docs/namespaces.md (OpenShift)";
+export function openShiftAdvice(): string {
+  return `Set runAsUser, runAsGroup and fsGroup to null in ${keyName("pod.securityContext")}, or first let the pods' ServiceAccount use the SCC nonroot-v2: see docs/namespaces.md (OpenShift)`;
+}
 
 /** `refusal`: why a dry run of a member's pod was rejected. */
 export async function openShiftProblems(
@@ -23,7 +24,13 @@ export async function openShiftProblems(
   if (refusal?.rule !== "openshift-scc" || (await runsWithSameIds(cluster))) return [];
   const rule = `OpenShift would refuse the members' pods: ${refusal.text}`;
   return [
-    codedProblem("ETCD_POD_REJECTED", "pod.securityContext", cluster.spec.pod?.securityContext, rule, OPENSHIFT_ADVICE),
+    codedProblem(
+      "ETCD_POD_REJECTED",
+      "pod.securityContext",
+      cluster.spec.pod?.securityContext,
+      rule,
+      openShiftAdvice(),
+    ),
   ];
 }
 
@@ -38,7 +45,7 @@ export async function openShiftWarnings(cluster: KubeCluster, admitted: KubeObje
   if (await runsWithSameIds(cluster)) return [];
   if (!(await cluster.ports.kube.serves("security.openshift.io/v1", "SecurityContextConstraints"))) return [];
   return [
-    `this is OpenShift, which by default refuses pods with the user or group ${DEFAULT_USER}, so no member would start. ${OPENSHIFT_ADVICE}`,
+    `this is OpenShift, which by default refuses pods with the user or group ${DEFAULT_USER}, so no member would start. ${openShiftAdvice()}`,
   ];
 }
 

@@ -1,4 +1,14 @@
-import { type CodedProblem, codedProblem, type IssuerSpec, issuerName, joinPath, ownIssuerOf } from "../../config";
+import {
+  type CodedProblem,
+  codedProblem,
+  type IssuerSpec,
+  issuerName,
+  joinPath,
+  keyName,
+  ownIssuerOf,
+  pathName,
+  terms,
+} from "../../config";
 import { CERT_MANAGER, OWNER } from "../../manifests";
 import { issueDeadlineMs, notReady } from "../certificates";
 import { FatalError, type KubeCluster } from "../cluster";
@@ -72,7 +82,7 @@ export async function foreignIssuerProblems(
 
 /** Pulumi does not notice that somebody has deleted one of its objects. */
 export function deletedIssuerText({ namespace }: { namespace: string }, name: string): string {
-  return `Issuer ${namespace}/${name} of etcd:tls.issuer does not exist, so no certificate is renewed. Run \`pulumi up --refresh\`, which creates it again`;
+  return `Issuer ${namespace}/${name} of ${keyName("tls.issuer")} does not exist, so no certificate is renewed. Run ${terms().reapply}, which creates it again`;
 }
 
 /** One line for each issuer of a cluster that is down or gone, but whose certificates still serve. */
@@ -87,7 +97,7 @@ export async function issuerWarnings(cluster: KubeCluster): Promise<string[]> {
         ? deletedIssuerText(own, issuerName(own))
         : outageText({ ...outage, problem: { ...outage.problem, path: "etcd:tls.issuer" } }),
     ),
-    ...parents.map(({ path, rule }) => `${path}: ${rule}. The CA is not renewed until you create it again`),
+    ...parents.map(({ path, rule }) => `${pathName(path)}: ${rule}. The CA is not renewed until you create it again`),
   ];
 }
 
@@ -103,7 +113,7 @@ export async function awaitOwnIssuer(cluster: KubeCluster): Promise<void> {
     if (live.ready) return { done: undefined };
     return `${notReady(`Issuer ${namespace}/${name}`, live)}. See \`kubectl -n ${namespace} describe certificate ${name}\``;
   };
-  await cluster.wait("ETCD_CERTIFICATE_NOT_ISSUED", "the CA of etcd:tls.issuer", look, {
+  await cluster.wait("ETCD_CERTIFICATE_NOT_ISSUED", `the CA of ${keyName("tls.issuer")}`, look, {
     deadlineMs: issueDeadlineMs(cluster.spec),
   });
 }

@@ -1,4 +1,4 @@
-import { type CodedProblem, dataSource, type EtcdSpec } from "../../config";
+import { type CodedProblem, dataSource, type EtcdSpec, keyName, terms } from "../../config";
 import { OWNER } from "../../manifests";
 import { isBeingDeleted, isMigrated, type KubeCluster, Refusal, refuse } from "../cluster";
 import type { KubePorts, LiveWorkload, WorkloadPlace } from "../ports";
@@ -81,7 +81,7 @@ export async function assertOwnNamespace(ports: KubePorts, { namespace, name }: 
       path: "etcd:createNamespace",
       value: true,
       rule: `the namespace ${namespace} already exists, and this cluster's stack did not create it`,
-      fix: "Set etcd:createNamespace to false to use the existing namespace, or choose another one in etcd:namespace",
+      fix: `Set ${keyName("createNamespace")} to false to use the existing namespace, or choose another one in ${keyName("namespace")}`,
     },
   ]);
 }
@@ -128,13 +128,13 @@ function foreign(
 ): CodedProblem {
   const namesake = owner !== undefined && stackOf(owner) === stackOf(claim.owner);
   const belongs = owner ?? "somebody else (it has no owner annotation)";
-  const adopt = owner ? `. To adopt the cluster, set etcd:adopt to "${idOf(owner) ?? owner}"` : "";
+  const adopt = owner ? `. To adopt the cluster, set ${keyName("adopt")} to "${idOf(owner) ?? owner}"` : "";
   return {
     code: "ETCD_NAME_IN_USE",
     path: "etcd:name",
     value: spec.name,
     rule: `${kind} ${spec.namespace}/${spec.name} already exists and belongs to ${belongs}${namesake ? ", a stack of the same name with another state" : ""}`,
-    fix: `${namesake ? "If you have renamed or moved the component, give it the aliases that pulumi preview names. Otherwise choose" : "Choose"} another name or namespace${adopt}`,
+    fix: `${namesake ? `If you have renamed or moved the component, give it the aliases that ${terms().preview} names. Otherwise choose` : "Choose"} another name or namespace${adopt}`,
   };
 }
 
@@ -153,7 +153,7 @@ function recreatedByOthers({ name, namespace }: EtcdSpec, { kind }: LiveWorkload
     code: "ETCD_WORKLOAD_MISMATCH",
     path: "etcd:name",
     value: name,
-    rule: `the stack's state has this cluster, but somebody has recreated its ${object} without the annotations of this stack`,
-    fix: `Delete this object, but keep its pods (kubectl -n ${namespace} delete ${kind.toLowerCase()} ${name} --cascade=orphan), then run \`pulumi refresh\` and \`pulumi up\`, which recreate it for these pods. If it is another cluster, choose another name or namespace`,
+    rule: `${terms().state} has this cluster, but somebody has recreated its ${object} without the annotations of this stack`,
+    fix: `Delete this object, but keep its pods (kubectl -n ${namespace} delete ${kind.toLowerCase()} ${name} --cascade=orphan), and recreate it for these pods: run ${terms().recreate}. If it is another cluster, choose another name or namespace`,
   };
 }

@@ -1,4 +1,4 @@
-import type { CodedProblem } from "../../config";
+import { type CodedProblem, keyName, pathName } from "../../config";
 import { WORKLOAD_API_VERSION } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { may } from "../data";
@@ -51,7 +51,7 @@ export async function checkPolicy(
       .map(({ rule, fix }) => ({ code: "ETCD_POD_REJECTED", path: PATH, value, rule, fix })),
   );
   if (skips(cluster.spec, "placementPolicy")) return skipped;
-  return faults.map(({ rule, fix }) => `${PATH} = "${value}": ${rule}. ${fix}`);
+  return faults.map(({ rule, fix }) => `${pathName(PATH)} = "${value}": ${rule}. ${fix}`);
 }
 
 async function policyFaults(
@@ -89,7 +89,7 @@ export async function checkPreviousPolicy(cluster: KubeCluster): Promise<string[
       path: PATH,
       value,
       rule,
-      fix: "Change the policy in one update, and set etcd:rollout.replace in the next",
+      fix: `Change the policy in one update, and set ${keyName("rollout.replace")} in the next`,
     },
   ]);
 }

@@ -1,4 +1,4 @@
-import type { EtcdSpec, RuleAndFix } from "../../config";
+import { type EtcdSpec, keyName, type RuleAndFix } from "../../config";
 
 /** An entry of a PlacementPolicy's `affinity.nodeAffinity`. A pod gets the first domain that existing pods have not filled. */
 export interface NodeRule {
@@ -64,7 +64,7 @@ function unreadablePods(rule: NodeRule, use: PolicyUse): PolicyFault | undefined
   if (Math.max(use.spec.replicas, use.affinities.length) === 1 || use.affinities.every(isReadable)) return undefined;
   return {
     rule: `it has a rule for ${rule.topologyKey}, but members run without such a node affinity. The PetSet controller then crashes when it has to make a pod`,
-    fix: `${SPREAD_INSTEAD}, and choose the nodes with etcd:pod.affinity`,
+    fix: `${SPREAD_INSTEAD}, and choose the nodes with ${keyName("pod.affinity")}`,
     refuses: use.isNew || use.makesPods,
   };
 }
@@ -98,7 +98,7 @@ function strayVolume(rule: NodeRule, { spec, restores }: PolicyUse): PolicyFault
   if (!restores || !isRequired(rule) || staysAllowed(spec, rule)) return undefined;
   return {
     rule: `it requires ${requirementOf(rule)}, but not of the Jobs that restore the data. They could create the first volume where no member may run`,
-    fix: "Require the same in etcd:pod.nodeSelector or etcd:pod.affinity.nodeAffinity, in this update",
+    fix: `Require the same in ${keyName("pod.nodeSelector")} or ${keyName("pod.affinity.nodeAffinity")}, in this update`,
     refuses: true,
   };
 }

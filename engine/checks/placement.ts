@@ -1,3 +1,4 @@
+import { keyName } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { type LivePod, tolerate } from "../ports";
@@ -19,11 +20,11 @@ export async function placementWarnings(cluster: KubeCluster, pods: LivePod[]): 
   if ((hard.length === 0 && !pod.nodeSelector && !pod.affinity?.nodeAffinity) || !(await mayReadNodes(cluster)))
     return [];
   const nodes = await cluster.ports.kube.list("v1", "Node", undefined).catch(tolerate(...UNREAD));
-  if (!nodes) return ["the nodes could not be listed, so the preview cannot tell whether they fit etcd:pod"];
+  if (!nodes) return [`the nodes could not be listed, so the preview cannot tell whether they fit ${keyName("pod")}`];
   const usable = nodes.filter((node) => takesMembers(node, pod));
   if (usable.length === 0)
     return [
-      "no node can currently run a member, so the next pod would stay Pending. Check etcd:pod.nodeSelector, .affinity and .tolerations",
+      `no node can currently run a member, so the next pod would stay Pending. Check ${keyName("pod.nodeSelector")}, .affinity and .tolerations`,
     ];
   const used = pods.flatMap(({ node }) => nodes.find(({ metadata }) => metadata.name === node) ?? []);
   return hard.flatMap((constraint) => skewWarnings(constraint, usable, used));
@@ -37,7 +38,7 @@ function skewWarnings(
 ): string[] {
   const placesOf = (nodes: KubeObject[]): string[] =>
     nodes.flatMap(({ metadata }) => metadata.labels?.[topologyKey] ?? []);
-  const key = "etcd:pod.topologySpreadConstraints";
+  const key = keyName("pod.topologySpreadConstraints");
   const counts = placesOf(usable).map((place) => placesOf(used).filter((each) => each === place).length);
   if (counts.length === 0)
     return [`${key}: no node has the label ${topologyKey}, so the next pod would stay Pending. Correct topologyKey`];

@@ -1,4 +1,4 @@
-import { type CodedProblem, describeProblem } from "../../config";
+import { type CodedProblem, describeProblem, pathName, terms } from "../../config";
 import type { KubeCluster } from "../cluster";
 import {
   jobReferences,
@@ -39,7 +39,7 @@ export async function checkPodObjects(
   if (skips(spec, "objects")) return { notes: [], warnings: refuseOrWarn(spec, "objects", [...needed, ...newJobs]) };
   if (createsNoObjects) refuseOrWarn(spec, "objects", [...needed, ...newJobs].map(withWaysOut));
   return {
-    notes: needed.map(({ path, value, rule }) => `${path} = "${value}": ${rule}. ${AWAITED}`),
+    notes: needed.map(({ path, value, rule }) => `${pathName(path)} = "${value}": ${rule}. ${AWAITED}`),
     warnings: [...deleted, ...newJobs].map(describeProblem),
   };
 }
@@ -49,7 +49,7 @@ const AWAITED = "Unless this program creates it, the update will fail before it 
 function withWaysOut(problem: CodedProblem): CodedProblem {
   return {
     ...problem,
-    fix: `${problem.fix}. If a resource of this program creates it, list that in the cluster's \`dependsOn\``,
+    fix: [problem.fix, terms().dependsOn ?? []].flat().join(". "),
   };
 }
 

@@ -1,4 +1,4 @@
-import { type CodedProblem, codedProblem } from "../../config";
+import { type CodedProblem, codedProblem, keyName } from "../../config";
 import {
   finalStage,
   podDefaultsFor,
@@ -26,7 +26,7 @@ import {
 import { droppedFieldProblems } from "./dropped-fields";
 import { sharedManagers } from "./field-owners";
 import { jobMeshWarnings, memberMeshWarnings } from "./mesh";
-import { OPENSHIFT_ADVICE, openShiftProblems, openShiftWarnings } from "./openshift";
+import { openShiftAdvice, openShiftProblems, openShiftWarnings } from "./openshift";
 import { quotaSumProblems } from "./resource-quota";
 
 /** The pods that the update will create. */
@@ -101,9 +101,9 @@ function delayProblems({ spec }: KubeCluster, release: number): CodedProblem[] {
 }
 
 function jobAdvice(refusal: ApiRejection): string {
-  if (refusal.rule === "openshift-scc") return OPENSHIFT_ADVICE;
-  if (!isOverQuota(refusal)) return "Set etcd:jobs, such as etcd:jobs.resources.limits";
-  return `Have the quota raised${refusal.rule === "compute-quota" ? ", or lower what it names in etcd:jobs.resources" : ""}`;
+  if (refusal.rule === "openshift-scc") return openShiftAdvice();
+  if (!isOverQuota(refusal)) return `Set ${keyName("jobs")}, such as ${keyName("jobs.resources.limits")}`;
+  return `Have the quota raised${refusal.rule === "compute-quota" ? `, or lower what it names in ${keyName("jobs.resources")}` : ""}`;
 }
 
 /** A member's pod after the update. */

@@ -1,4 +1,4 @@
-import type { CodedProblem, EtcdSpec } from "../../config";
+import { type CodedProblem, type EtcdSpec, terms } from "../../config";
 import { PLAIN, renderWorkload } from "../../manifests";
 import { contains, withTemplateStorage } from "../cluster";
 import type { LiveWorkload } from "../ports";
@@ -40,7 +40,7 @@ export function checkReplacement(
       code: "ETCD_WORKLOAD_MISMATCH",
       path: "etcd:name",
       value: spec.name,
-      rule: `${live.kind} ${spec.namespace}/${spec.name} differs in ${differing.map((field) => `spec.${field}`).join(", ")}, which cannot be changed in place: Pulumi would replace it and stop every member`,
+      rule: `${live.kind} ${spec.namespace}/${spec.name} differs in ${differing.map((field) => `spec.${field}`).join(", ")}, which cannot be changed in place: ${terms().applier} would replace it and stop every member`,
       fix: "Return to the version of pulumi-etcd that created it, or undo the edit. For another layout, create another cluster in its own stack and move the data",
     },
   ];
@@ -52,7 +52,7 @@ function otherStorage(
   { size, className }: EtcdSpec["storage"],
 ): CodedProblem | undefined {
   const unknown = (what: string) =>
-    `the stack does not know the ${kind} yet, which was created with volumes of ${what}, and Kubernetes does not change that in it`;
+    `${terms().state} does not have the ${kind} yet, which was created with volumes of ${what}, and Kubernetes does not change that in it`;
   if (size !== storage.size) {
     const fix = `Set it to ${size} for one update, and then to ${storage.size}. Volumes that are larger stay as they are`;
     return { code: "ETCD_WORKLOAD_MISMATCH", path: "etcd:storage.size", value: storage.size, rule: unknown(size), fix };

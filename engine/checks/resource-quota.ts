@@ -1,4 +1,4 @@
-import { backupClaimName, type CodedProblem, codedProblem, memberName } from "../../config";
+import { backupClaimName, type CodedProblem, codedProblem, keyName, memberName } from "../../config";
 import type { KubeCluster } from "../cluster";
 import { claimNames } from "../data";
 import { amount, type PodResources, ROUNDING, readQuotas, shownAmount, sum, usage } from "../scheduling";
@@ -38,8 +38,8 @@ export async function quotaSumProblems(cluster: KubeCluster, pod: PodResources |
 }
 
 function keysFor(key: string): string {
-  if (key === "requests.storage") return "etcd:storage.size or etcd:backup.volume.size";
-  return /(pods|claims)$/.test(key) ? "etcd:replicas" : "etcd:resources or etcd:replicas";
+  if (key === "requests.storage") return `${keyName("storage.size")} or ${keyName("backup.volume.size")}`;
+  return /(pods|claims)$/.test(key) ? keyName("replicas") : `${keyName("resources")} or ${keyName("replicas")}`;
 }
 
 async function currentPods(cluster: KubeCluster): Promise<PodResources[]> {

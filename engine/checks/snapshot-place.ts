@@ -2,6 +2,7 @@ import {
   type BucketSpec,
   type CodedProblem,
   codedProblem,
+  keyName,
   orFault,
   type RemoteSpec,
   readCas,
@@ -56,10 +57,10 @@ async function bucketProblems(
   const fix = `Correct the name, or create it: \`kubectl -n ${cluster.spec.namespace} create secret generic ${name} --from-literal=AWS_ACCESS_KEY_ID=ID --from-literal=AWS_SECRET_ACCESS_KEY=KEY\``;
   return objectProblems(cluster, "Secret", { key: `${key}.secretName`, name, fix }, (secret) => {
     if (provider === undefined && fileOf(secret, "RCLONE_S3_PROVIDER"))
-      cluster.ports.report.warn?.(`RCLONE_S3_PROVIDER in Secret ${name} has no effect: set etcd:${key}.provider`);
+      cluster.ports.report.warn?.(`RCLONE_S3_PROVIDER in Secret ${name} has no effect: set ${keyName(key)}.provider`);
     if (!Object.keys((secret.data as object | undefined) ?? {}).some((variable) => /^(AWS|RCLONE)_/.test(variable)))
       cluster.ports.report.warn?.(
-        `etcd:${key}.secretName: Secret ${name} lacks AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY`,
+        `${keyName(key)}.secretName: Secret ${name} lacks AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY`,
       );
     return [];
   });

@@ -1,4 +1,4 @@
-import { type CodedProblem, clientServiceName, type EtcdSpec, headlessServiceName } from "../../config";
+import { type CodedProblem, clientServiceName, type EtcdSpec, headlessServiceName, terms } from "../../config";
 import { type KubeCluster, refuse } from "../cluster";
 import { claimNames } from "../data";
 import { tolerate } from "../ports";
@@ -31,8 +31,8 @@ export function wrongContextProblem(spec: EtcdSpec, { services, volumes }: Trace
       code: "ETCD_WRONG_CONTEXT",
       path: "etcd:name",
       value: spec.name,
-      rule: `the stack's state has a cluster that does not exist here: there is no ${spec.workload.kind}, Service or PersistentVolumeClaim of ${spec.namespace}/${spec.name}; is this the right context?`,
-      fix: "Set the right context (KUBECONFIG, kubernetes:context); if the cluster was deleted on purpose, run `pulumi refresh`, then `pulumi up`",
+      rule: `${terms().state} has a cluster that does not exist here: there is no ${spec.workload.kind}, Service or PersistentVolumeClaim of ${spec.namespace}/${spec.name}; is this the right context?`,
+      fix: `Set the right context (${terms().context}); if the cluster was deleted on purpose, run ${terms().recreate}`,
     },
   ];
 }
@@ -41,7 +41,7 @@ export function wrongContextProblem(spec: EtcdSpec, { services, volumes }: Trace
 export function deletedWorkloadNote(spec: EtcdSpec, { volumes }: Traces): string[] {
   if (!volumes) return [];
   return [
-    `${spec.workload.kind} ${spec.namespace}/${spec.name} was deleted by somebody, but its volumes are there: the update recreates it with these volumes. If the update fails with "not found", run \`pulumi refresh\` first, then \`pulumi up\``,
+    `${spec.workload.kind} ${spec.namespace}/${spec.name} was deleted by somebody, but its volumes are there: the update recreates it with these volumes. If the update fails with "not found", run ${terms().recreate}`,
   ];
 }
 

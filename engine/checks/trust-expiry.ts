@@ -1,4 +1,4 @@
-import { type LeafAlias, leafPath } from "../../config";
+import { keyName, type LeafAlias, leafPath } from "../../config";
 
 /** The CA that will sign the next certificate. Times are milliseconds since 1970. */
 export interface CaTerm {
@@ -136,7 +136,7 @@ export function trustExpiryNote(
 function undeclaredText({ alias, ends }: LeafTerm, { by, from = 0 }: Loaded, now: number): string {
   const when = from > now ? `between ${moment(from)} and then` : "now";
   const fate = ends > now ? "expires" : "may have expired";
-  return `the certificate that ${by} has loaded ${fate} on ${moment(ends)}, and no update restarts it. Restart it ${when}, or give etcd:${leafPath(alias)} \`restart\` or \`reloads\`. See docs/clients.md#renewed-certificates`;
+  return `the certificate that ${by} has loaded ${fate} on ${moment(ends)}, and no update restarts it. Restart it ${when}, or give ${keyName(leafPath(alias))} \`restart\` or \`reloads\`. See docs/clients.md#renewed-certificates`;
 }
 
 /** Adjusts the terms for certificates whose files are copied to their applications by every update. */

@@ -4,6 +4,7 @@ import {
   type EtcdSpec,
   heldSecretName,
   type IssuerRef,
+  keyName,
   type LeafAlias,
   type LeafSpec,
   ownCertificates,
@@ -140,11 +141,11 @@ async function isFirstContent(cluster: KubeCluster, secretName: string, issuedAt
 }
 
 function renewalAdvice(spec: EtcdSpec, secretName: string): string {
-  if (secretName === heldSecretName(spec)) return "Renew that CA or remove etcd:tls.pauseCAChange";
+  if (secretName === heldSecretName(spec)) return `Renew that CA or remove ${keyName("tls.pauseCAChange")}`;
   // The Secret of the cluster's CA keeps the chain that it was issued with.
-  if (spec.tls?.issuer) return "Renew that CA, raise etcd:tls.issuer.generation";
+  if (spec.tls?.issuer) return `Renew that CA, raise ${keyName("tls.issuer.generation")}`;
   return spec.tls?.secrets
-    ? "Put a renewed chain into the Secrets of etcd:tls.secrets"
+    ? `Put a renewed chain into the Secrets of ${keyName("tls.secrets")}`
     : "Renew that CA unless the issuer has done so";
 }
 

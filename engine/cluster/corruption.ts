@@ -1,4 +1,4 @@
-import { chosenFlags, type EtcdSpec } from "../../config";
+import { chosenFlags, type EtcdSpec, keyName } from "../../config";
 import { expected, type LivePod, type Member, type MemberAddress, type MemberStatus, tolerate } from "../ports";
 import { CALL_DEADLINE_MS, type Cluster } from "./cluster";
 
@@ -61,6 +61,6 @@ export function corruptionText({ members, blamed, damaged }: Corruption): string
     return `${raised}. The damaged member has left: run \`etcdctl alarm disarm\``;
   if (members.length === 1) return `${raised}. No other member has the data: restore a snapshot`;
   if (damaged !== undefined)
-    return `${raised}. The others have good data, and need no restore or recovery: name ${damaged} in etcd:rollout.replace, with a new value. That disarms the alarm, then replaces the member`;
-  return `${raised}. etcd may blame the wrong one: while all members run, find the one that differs from the majority (etcdctl endpoint hashkv --cluster). Run \`etcdctl alarm disarm\`, then replace that member with a new value of etcd:rollout.replace. If the alarm returns too soon, remove the member first (etcdctl member remove)`;
+    return `${raised}. The others have good data, and need no restore or recovery: name ${damaged} in ${keyName("rollout.replace")}, with a new value. That disarms the alarm, then replaces the member`;
+  return `${raised}. etcd may blame the wrong one: while all members run, find the one that differs from the majority (etcdctl endpoint hashkv --cluster). Run \`etcdctl alarm disarm\`, then replace that member with a new value of ${keyName("rollout.replace")}. If the alarm returns too soon, remove the member first (etcdctl member remove)`;
 }

@@ -1,4 +1,4 @@
-import { orFault, readCas, type TrustedCa } from "../../config";
+import { keyName, orFault, readCas, type TrustedCa } from "../../config";
 import type { Cluster } from "./cluster";
 import { FatalError } from "./wait";
 
@@ -14,7 +14,7 @@ async function readTrustedCa(cluster: Cluster, ca: TrustedCa, index: number): Pr
   if ("pem" in ca) return ca.pem;
   const [kind, ref] = "configMap" in ca ? (["ConfigMap", ca.configMap] as const) : (["Secret", ca.secret] as const);
   const object = await cluster.get("v1", kind, ref.name);
-  const label = `etcd:tls.trustedCAs[${index}]: ${kind} ${cluster.spec.namespace}/${ref.name}`;
+  const label = `${keyName("tls.trustedCAs")}[${index}]: ${kind} ${cluster.spec.namespace}/${ref.name}`;
   if (!object)
     throw new FatalError("ETCD_PREREQUISITE_MISSING", `${label} does not exist. Correct it, or remove the entry`);
   const under = (field: unknown): string | undefined => (field as Record<string, string> | undefined)?.[ref.key];

@@ -1,4 +1,4 @@
-import { backupJobName, bootstrapName, type CodedProblem, codedProblem, restoreJobName } from "../../config";
+import { backupJobName, bootstrapName, type CodedProblem, codedProblem, keyName, restoreJobName } from "../../config";
 import {
   type Bootstrap,
   closedBootstrap,
@@ -51,7 +51,7 @@ export async function lostClusterProblems(cluster: KubeCluster): Promise<CodedPr
   const { spec } = cluster;
   if (!isForNewMember(await read(cluster)) || (await holdsCluster(cluster))) return [];
   const rule = `this cluster has run, but its ${spec.workload.kind} and the volumes with its data are gone`;
-  const fix = `Restore the PersistentVolumeClaims, or restore a snapshot (etcd:backup.restore). To start an empty cluster: \`kubectl -n ${spec.namespace} delete configmap ${bootstrapName(spec)}\``;
+  const fix = `Restore the PersistentVolumeClaims, or restore a snapshot (${keyName("backup.restore")}). To start an empty cluster: \`kubectl -n ${spec.namespace} delete configmap ${bootstrapName(spec)}\``;
   return [codedProblem("ETCD_DATA_LOST", "name", spec.name, rule, fix)];
 }
 

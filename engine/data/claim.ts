@@ -1,4 +1,4 @@
-import { type EtcdSpec, quantityValue, type RuleAndFix } from "../../config";
+import { type EtcdSpec, keyName, quantityValue, type RuleAndFix } from "../../config";
 import { claimName, type KubeObject } from "../../manifests";
 import { type Cluster, isOnKubernetes, type KubeCluster, MOST_MEMBERS } from "../cluster";
 import type { LivePod } from "../ports";
@@ -94,7 +94,7 @@ export function deletedClaim({ replicas }: EtcdSpec, member: string): RuleAndFix
     rule: `the PersistentVolumeClaim of ${member} is being deleted, so a restart would delete its data`,
     fix:
       replicas > 1
-        ? `Name ${member} in etcd:rollout.replace, which gives it a new volume with a copy of the other members' data`
+        ? `Name ${member} in ${keyName("rollout.replace")}, which gives it a new volume with a copy of the other members' data`
         : "Take a snapshot now, and restore it (docs/backups.md)",
   };
 }

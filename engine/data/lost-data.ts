@@ -1,32 +1,30 @@
-import { peerUrl } from "../../config";
+import { keyName, peerUrl } from "../../config";
 import type { Cluster } from "../cluster";
 import { type ExitCause, type LivePod, tolerate } from "../ports";
 
 /** How to replace a member whose data is gone. */
 export function replaceAdvice(cluster: Cluster): string {
-  return `its data is gone, and it can join only as a new member: name it in etcd:rollout.replace, with a new value, and run the update again. If most members have lost theirs, name one that has data in etcd:rollout.recover instead (${cluster.platform.words.recovery})`;
+  return `its data is gone, and it can join only as a new member: name it in ${keyName("rollout.replace")}, with a new value, and run the update again. If most members have lost theirs, name one that has data in ${keyName("rollout.recover")} instead (${cluster.platform.words.recovery})`;
 }
 
 /** What to do if etcd cannot use the data of another release. */
-const OTHER_RELEASE: Partial<Record<ExitCause, string>> = {
-  "log-of-3.5":
-    "its log has entries from etcd 3.5, which 3.7 cannot read: set etcd:version back to 3.6 and update, then set it to 3.7 again; that update first makes every member write a snapshot",
-  "v2-data":
-    "it has v2 API data, and etcd 3.6 does not start with such data: set etcd:version back to 3.5, and see `etcdutl check v2store` and etcd's v2 migration guide",
-  "older-than-cluster":
-    "the cluster runs with a newer release: set etcd:version back to that release, and update; a downgrade needs its own update",
-  "incompatible-version":
-    "etcd does not let new members join while a downgrade is enabled: run `etcdctl downgrade cancel`, then update. If none is enabled, the cluster runs with a newer release: set etcd:version back to that release, and update",
-};
+function otherReleaseAdvice(): Partial<Record<ExitCause, string>> {
+  return {
+    "log-of-3.5": `its log has entries from etcd 3.5, which 3.7 cannot read: set ${keyName("version")} back to 3.6 and update, then set it to 3.7 again; that update first makes every member write a snapshot`,
+    "v2-data": `it has v2 API data, and etcd 3.6 does not start with such data: set ${keyName("version")} back to 3.5, and see \`etcdutl check v2store\` and etcd's v2 migration guide`,
+    "older-than-cluster": `the cluster runs with a newer release: set ${keyName("version")} back to that release, and update; a downgrade needs its own update`,
+    "incompatible-version": `etcd does not let new members join while a downgrade is enabled: run \`etcdctl downgrade cancel\`, then update. If none is enabled, the cluster runs with a newer release: set ${keyName("version")} back to that release, and update`,
+  };
+}
 
 const DATA_DIFFERS =
   "it may be the peer that is damaged, so do not replace a member until you know which (docs/production.md#members-whose-data-differs)";
 
 function fullVolumeAdvice({ spec: { hosts, settings } }: Cluster): string {
-  const more = hosts ? `free more space for ${hosts.dataDir}` : "raise etcd:storage.size";
+  const more = hosts ? `free more space for ${hosts.dataDir}` : `raise ${keyName("storage.size")}`;
   return settings?.defragmentAtStart === undefined
     ? more
-    : `etcd:settings.defragmentAtStart needs free space for a second copy of the database: ${more}, or remove the key. The partial copy may stay on the disk (docs/production.md#disk-space)`;
+    : `${keyName("settings.defragmentAtStart")} needs free space for a second copy of the database: ${more}, or remove the key. The partial copy may stay on the disk (docs/production.md#disk-space)`;
 }
 
 /** Whether a member is down now because the data that it had is gone. */
@@ -54,7 +52,7 @@ export function withAdvice(cluster: Cluster, pod: LivePod, otherwise = "is not r
   const trouble = failure?.cause ?? pod.trouble ?? otherwise;
   if (exit === "full-volume") return `${trouble}; ${fullVolumeAdvice(cluster)}`;
   if (exit === "data-differs") return `${trouble}; ${DATA_DIFFERS}`;
-  const advice = hasLostData(pod) ? replaceAdvice(cluster) : OTHER_RELEASE[exit];
+  const advice = hasLostData(pod) ? replaceAdvice(cluster) : otherReleaseAdvice()[exit];
   return advice === undefined ? trouble : `${trouble}; ${advice}`;
 }
 

@@ -1,4 +1,4 @@
-import type { EtcdSpec } from "../../config";
+import { type EtcdSpec, keyName } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { claimFromTemplate, type KubeCluster, type KubeObservation } from "../cluster";
 import { type LiveWorkload, type RbacPermission, tolerate } from "../ports";
@@ -75,7 +75,7 @@ export async function defaultClassNotes({ cluster, workload }: KubeObservation, 
   const current = (await memberClaims(cluster)).map(classOf).find((className) => className !== next);
   if (next === undefined || current === undefined) return [];
   return [
-    `new volumes get the default StorageClass "${next}", while members have "${current}": to keep that class, set it in etcd:storage.class`,
+    `new volumes get the default StorageClass "${next}", while members have "${current}": to keep that class, set it in ${keyName("storage.class")}`,
   ];
 }
 

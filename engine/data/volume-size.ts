@@ -1,4 +1,4 @@
-import { type CodedProblem, codedProblem, quantityValue } from "../../config";
+import { type CodedProblem, codedProblem, keyName, quantityValue } from "../../config";
 import { bytes, CALL_DEADLINE_MS, type Observation } from "../cluster";
 import { tolerate } from "../ports";
 
@@ -23,6 +23,6 @@ export async function volumeSizeProblem(
     "storage.size",
     size,
     rule,
-    `Raise etcd:storage.size to ${bytes(2 * database.size)} or more`,
+    `Raise ${keyName("storage.size")} to ${bytes(2 * database.size)} or more`,
   );
 }

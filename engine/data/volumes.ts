@@ -1,4 +1,4 @@
-import { type CodedProblem, type EtcdSpec, memberName } from "../../config";
+import { type CodedProblem, type EtcdSpec, keyName, memberName } from "../../config";
 import { finalStage, type KubeObject, peerScheme } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { readClaim, readClaims } from "./claim";
@@ -165,7 +165,7 @@ function otherSize(spec: EtcdSpec, all: VolumeRecord[]): CodedProblem | undefine
     path: "etcd:replicas",
     value: replicas,
     rule: `${STILL_THERE} (${named(spec, others)}), of ${size}: members without data would form a second cluster, or members with data would wait for members that do not exist`,
-    fix: `Set etcd:replicas to ${was}, or delete the PersistentVolumeClaims and all data with them`,
+    fix: `Set ${keyName("replicas")} to ${was}, or delete the PersistentVolumeClaims and all data with them`,
   };
 }
 

@@ -1,4 +1,4 @@
-import { canonicalIp, codedProblem, hostSans } from "../../config";
+import { canonicalIp, codedProblem, hostSans, keyName } from "../../config";
 import { type HostsCluster, readBundle } from "../cluster";
 import type { AdoptionProblem, ArgumentEdit, HostsAdoption, LivePod } from "../ports";
 import { askedOffer, certificatesOf, coversName, endOf, firstEndingCa } from "../x509";
@@ -114,7 +114,7 @@ function pauseProblems({ spec }: HostsRequest, { expired }: Present): AdoptionPr
 function expiredSigner({ ca = "" }: HostsRequest, now: number): AdoptionProblem[] {
   const cas = certificatesOf(ca);
   if (cas.length === 0 || cas.some((each) => endOf(each) > now)) return [];
-  const fix = `Renew it with the same key, or set etcd:tls.ca instead of caKey (${EXPIRED})`;
+  const fix = `Renew it with the same key, or set ${keyName("tls.ca")} instead of caKey (${EXPIRED})`;
   return [codedProblem("ETCD_CERTIFICATE_UNUSABLE", "ca", undefined, `expired on ${cas[0]!.validTo}`, fix)];
 }
 

@@ -1,4 +1,4 @@
-import { type CodedProblem, certificateOf, type EtcdSpec, type LeafSpec, ownMemberName } from "../../config";
+import { type CodedProblem, certificateOf, type EtcdSpec, keyName, type LeafSpec, ownMemberName } from "../../config";
 import { checkMaterial, connectionProblems, purposesIn, rootWarnings, type TrustChange } from "../certificates";
 import { type Cluster, readBundle, refuse } from "../cluster";
 import { ANY_FAILURE, type HostsPorts, tolerate } from "../ports";
@@ -13,7 +13,7 @@ export async function handedProblems(ports: HostsPorts, { spec, ca, leaves }: Ha
       {
         code: null,
         path: "ca",
-        rule: "is required with etcd:tls, in PEM",
+        rule: `is required with ${keyName("tls")}, in PEM`,
         fix: "Pass the CA that signed the certificates",
       },
     ];
@@ -25,7 +25,14 @@ export async function handedProblems(ports: HostsPorts, { spec, ca, leaves }: Ha
       const path = `certificates.${asked.alias}`;
       const leaf = leaves[asked.alias];
       if (!leaf)
-        return [{ code: null, path, rule: "is required with etcd:tls", fix: "Pass a certificate and its key, in PEM" }];
+        return [
+          {
+            code: null,
+            path,
+            rule: `is required with ${keyName("tls")}`,
+            fix: "Pass a certificate and its key, in PEM",
+          },
+        ];
       if (!leafProblem(spec, asked, leaf, ca, now)) return [];
       // Only missing names can be tolerated. Later checks report hosts that do not answer.
       const isUnusable = leafProblem(spec, { ...asked, dnsNames: [], ipAddresses: [] }, leaf, ca, now);
@@ -75,8 +82,7 @@ export function leafProblem(
   now: number,
 ): Pick<CodedProblem, "rule" | "fix"> | undefined {
   const rule = wrongWith(leaf, asked, ca, now, purposesIn(spec, asked)) ?? unservableKey(spec, asked, leaf.certificate);
-  const fix =
-    "Reissue it for the names of every host (hostSans), signed by the CA in `ca`. If that may not sign localhost and the loopback addresses, set etcd:tls.qualifiedNamesOnly";
+  const fix = `Reissue it for the names of every host (hostSans), signed by the CA in \`ca\`. If that may not sign localhost and the loopback addresses, set ${keyName("tls.qualifiedNamesOnly")}`;
   return rule === undefined ? unadmitted(spec, asked, leaf.certificate) : { rule, fix };
 }
 

@@ -1,4 +1,4 @@
-import { type CodedProblem, codedProblem, type EtcdSpec } from "../../config";
+import { type CodedProblem, codedProblem, type EtcdSpec, keyName } from "../../config";
 import { type Cluster, DeadlineError, FatalError, type HostsCluster, lastingProblem } from "../cluster";
 import { withAdvice } from "../data";
 import { ANY_FAILURE, type HostFacts, type HostsPorts, isFailure, tolerate } from "../ports";
@@ -34,12 +34,12 @@ function lossLines(spec: EtcdSpec, seen: Seen): string[] {
   if (!hasLostMajority(spec, seen))
     return lost.map(
       (host) =>
-        `${host.name}: its data is gone, and it can join only as a new member: set etcd:rollout.replace to ${newValue("replace", host)} (${GUIDE})`,
+        `${host.name}: its data is gone, and it can join only as a new member: set ${keyName("rollout.replace")} to ${newValue("replace", host)} (${GUIDE})`,
     );
   const left = seen.facts.filter(({ hasData }) => hasData);
   const values = left.map((host) => newValue("recover", host)).join(" or ");
   return [
-    `${namesOf(lost)}: no data in ${spec.hosts!.dataDir}, so the cluster has no quorum. The data is on ${namesOf(left)}: if no disk comes back, set etcd:rollout.recover to ${values} (${GUIDE})`,
+    `${namesOf(lost)}: no data in ${spec.hosts!.dataDir}, so the cluster has no quorum. The data is on ${namesOf(left)}: if no disk comes back, set ${keyName("rollout.recover")} to ${values} (${GUIDE})`,
   ];
 }
 
@@ -47,7 +47,7 @@ function lossLines(spec: EtcdSpec, seen: Seen): string[] {
 export async function assertHostsAnswer({ members }: HostsPorts, hasRun: boolean): Promise<void> {
   await members.ping().catch((error: Error) => {
     if (hasRun && isFailure(error, "no-answer"))
-      error.message += `\nIf a machine is gone for good, remove it from etcd:hosts, or give its host another address and name it in etcd:rollout.replace (${GUIDE})`;
+      error.message += `\nIf a machine is gone for good, remove it from ${keyName("hosts")}, or give its host another address and name it in ${keyName("rollout.replace")} (${GUIDE})`;
     throw error;
   });
 }

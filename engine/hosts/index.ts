@@ -6,7 +6,7 @@ export { destroyHosts } from "./destroy";
 export { checkGivenCertificates, handedProblems } from "./handed";
 export { assertHostsAnswer, blameLostData, memberTroubles } from "./health";
 export { afterMembershipChange, endAfterMembershipChange } from "./membership-change";
-export { PAUSE_IS_SET, withOldServer } from "./pause";
+export { pauseIsSet, withOldServer } from "./pause";
 export { type ClusterPresence, readPresence } from "./presence";
 export { previousCertificateWarnings } from "./previous-certificates";
 export { installFiles } from "./provision";

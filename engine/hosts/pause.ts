@@ -1,14 +1,14 @@
-import { certificateOf, codedProblem } from "../../config";
+import { certificateOf, codedProblem, keyName } from "../../config";
 import { type HostsCluster, Refusal, readBundle } from "../cluster";
 import { anchorsOf, casNotIn, chainsTo, firstEnding, union } from "../x509";
 import type { HostsRequest } from "./actions";
 import { leafProblem, namesInUse } from "./handed";
 import type { HandedLeaf } from "./tls";
 
-const KEY = "etcd:tls.pauseCAChange";
-
 /** For a preview that ends before it compares the CAs. */
-export const PAUSE_IS_SET = `${KEY} is set: members keep trusting their current CAs, and serve no certificate from a new CA. When every client has loaded the caBundle output and its new certificate, remove the key`;
+export function pauseIsSet(): string {
+  return `${keyName("tls.pauseCAChange")} is set: members keep trusting their current CAs, and serve no certificate from a new CA. When every client has loaded the caBundle output and its new certificate, remove the key`;
+}
 
 interface Held {
   request: HostsRequest;
@@ -99,12 +99,14 @@ function expiry({ ports }: HostsCluster, { certificate }: HandedLeaf, cas: strin
   const { validFrom, validTo } = firstEnding(certificate, cas, ports.clock.now());
   const end = Date.parse(validTo);
   if (end - ports.clock.now() > (end - Date.parse(validFrom)) / 3) return [];
-  return [`nothing renews the server certificate of the old CA. Remove ${KEY} before it expires on ${validTo}`];
+  return [
+    `nothing renews the server certificate of the old CA. Remove ${keyName("tls.pauseCAChange")} before it expires on ${validTo}`,
+  ];
 }
 
 function sharedFolder({ spec }: HostsCluster): string[] {
   if (certificateOf(spec.tls, "client")!.secretName !== "server") return [];
   return [
-    `the hosts have no client certificate apart from the server's, which ${KEY} keeps with the old CA. Add one for clients that read it only when they start`,
+    `the hosts have no client certificate apart from the server's, which ${keyName("tls.pauseCAChange")} keeps with the old CA. Add one for clients that read it only when they start`,
   ];
 }

@@ -1,4 +1,5 @@
 import type { X509Certificate } from "node:crypto";
+import { keyName } from "../../config";
 import { WARN_MS } from "../checks";
 import { type HostsCluster, readBundle } from "../cluster";
 import type { PreviousCertificate } from "../ports";
@@ -27,7 +28,7 @@ export async function previousCertificateWarnings(
   const working = files.filter(({ certificate, leaf }) => chainsTo(certificate, bundle) && endOf(leaf) > now);
   const dropped = working.filter(({ certificate }) => ca !== undefined && !chainsTo(certificate, ca));
   const ending = working.filter(({ leaf }) => endOf(leaf) - now < WARN_MS);
-  const fix = "Give the programs that read them certificates of etcd:tls.clients";
+  const fix = `Give the programs that read them certificates of ${keyName("tls.clients")}`;
   if (isAdoption) return [`nothing renews these files on the hosts from now on: ${listOf(files)}. ${fix}`];
   if (dropped.length > 0) return [`members stop accepting these files on the hosts: ${listOf(dropped)}. ${fix}`];
   return ending.length > 0

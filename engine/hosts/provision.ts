@@ -1,4 +1,4 @@
-import { type CodedProblem, codedProblem, hostChanges, withoutToken } from "../../config";
+import { type CodedProblem, codedProblem, hostChanges, keyName, withoutToken } from "../../config";
 import { finalStage, layoutOf, type MemberTls, PLAIN, type Stage, stageOf, TRUST_REVISION } from "../../manifests";
 import type { Action, Update } from "../action";
 import {
@@ -171,7 +171,7 @@ function* unaskedMoves(
     if (!isDoubtful || !isElsewhere || isAsked) continue;
     const { value } = unused({ kind: "replace", value: host.name }, [...ledger.entries, ...review.declined]);
     const rule = `is not where the cluster has this member, and no request to move it is due. ${review.warnings.join(". ")}`;
-    const fix = `Set it back, or set etcd:rollout.replace to ${value}`;
+    const fix = `Set it back, or set ${keyName("rollout.replace")} to ${value}`;
     yield codedProblem(
       "ETCD_HOST_MISMATCH",
       `hosts[${host.name}].address`,

@@ -1,4 +1,4 @@
-import { droppedHosts, type HostSpec, hostChanges } from "../../config";
+import { droppedHosts, type HostSpec, hostChanges, keyName } from "../../config";
 import type { Action } from "../action";
 import { FatalError, untilAnswered } from "../cluster";
 import { tryStop } from "../members";
@@ -52,7 +52,7 @@ export const settleHosts: Action = {
     if (strays.length > 0)
       throw new FatalError(
         "ETCD_CHANGED_EXTERNALLY",
-        `the member list and etcd:hosts disagree on ${namesOf(strays)}. Run the update again`,
+        `the member list and ${keyName("hosts")} disagree on ${namesOf(strays)}. Run the update again`,
       );
     const changed = Object.values(hostChanges(previous, cluster.spec)).flat();
     await changeLedger(cluster, (ledger) => withUnsettled({ ...ledger, unsettled: undefined }, changed));

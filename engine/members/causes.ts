@@ -1,3 +1,4 @@
+import { keyName } from "../../config";
 import { VOLUME_PATH } from "../../manifests";
 import { type Cluster, managersOf } from "../cluster";
 import { withAdvice } from "../data";
@@ -18,26 +19,25 @@ export function causeLines(cluster: Cluster, pods: LivePod[]): string[] {
   });
 }
 
-const REMEDIES: Record<StartFailure["kind"], string> = {
-  image: "Correct etcd:image or etcd:version, or grant access with etcd:pod.imagePullSecrets",
-  memory: "Raise etcd:resources.limits.memory",
-  crash: "If the config is the cause, correct etcd:settings, etcd:extraArgs or etcd:extraEnv",
-  config: "Correct etcd:pod or etcd:extraEnv, or create what they name",
-  node: "Free up resources on the node, or correct etcd:resources.requests or etcd:pod",
-  volume: "Provide the volume, or correct etcd:pod.volumes",
-};
-
-const UNWRITABLE =
-  "The volume belongs to another user. Choose an etcd:storage.class whose volumes honor fsGroup, or correct fsGroup in etcd:pod.securityContext";
+function remedies(): Record<StartFailure["kind"], string> {
+  return {
+    image: `Correct ${keyName("image")} or ${keyName("version")}, or grant access with ${keyName("pod.imagePullSecrets")}`,
+    memory: `Raise ${keyName("resources.limits.memory")}`,
+    crash: `If the config is the cause, correct ${keyName("settings")}, ${keyName("extraArgs")} or ${keyName("extraEnv")}`,
+    config: `Correct ${keyName("pod")} or ${keyName("extraEnv")}, or create what they name`,
+    node: `Free up resources on the node, or correct ${keyName("resources.requests")} or ${keyName("pod")}`,
+    volume: `Provide the volume, or correct ${keyName("pod.volumes")}`,
+  };
+}
 
 /** Which config keys can fix a failure, as an imperative sentence. */
 export function remedyFor({ spec }: Cluster, { kind, isSidecar, cause }: StartFailure): string {
   if (spec.hosts)
-    return "If the config is the cause, correct etcd:binary, etcd:settings, etcd:extraArgs or etcd:extraEnv";
-  if (isSidecar) return "Correct etcd:pod.sidecars";
+    return `If the config is the cause, correct ${keyName("binary")}, ${keyName("settings")}, ${keyName("extraArgs")} or ${keyName("extraEnv")}`;
+  if (isSidecar) return `Correct ${keyName("pod.sidecars")}`;
   return kind === "crash" && cause.includes(VOLUME_PATH) && cause.includes("permission denied")
-    ? UNWRITABLE
-    : REMEDIES[kind];
+    ? `The volume belongs to another user. Choose an ${keyName("storage.class")} whose volumes honor fsGroup, or correct fsGroup in ${keyName("pod.securityContext")}`
+    : remedies()[kind];
 }
 
 /** `remedyFor` the most informative failure, plus a note on any tools that have edited the containers. */

@@ -1,4 +1,4 @@
-import { memberName, peerUrl } from "../../config";
+import { keyName, memberName, peerUrl } from "../../config";
 import { type Cluster, CORRUPT, corruptionText, early, type Observation, ordinalOf, readCorruption } from "../cluster";
 import { expected, type LivePod, type LiveWorkload, type Member, type MemberStatus } from "../ports";
 import { causeLines } from "./causes";
@@ -84,15 +84,17 @@ async function checkMembers(cluster: Cluster, pods: LivePod[], question: Questio
 }
 
 /** What each alarm means, and how to clear it. etcd never clears an alarm by itself. */
-const ALARMS: Record<string, string> = {
-  NOSPACE:
-    " (writes are rejected: a new value of etcd:maintenance.defragment frees space and disarms the alarm, and so does a larger etcd:settings.quota)",
-  CORRUPT:
-    " (the data of a member differs: `etcdctl endpoint hashkv --cluster` shows which. Run `etcdctl alarm disarm`, then replace that member)",
-};
+function alarmAdvice(): Record<string, string> {
+  return {
+    NOSPACE: ` (writes are rejected: a new value of ${keyName("maintenance.defragment")} frees space and disarms the alarm, and so does a larger ${keyName("settings.quota")})`,
+    CORRUPT:
+      " (the data of a member differs: `etcdctl endpoint hashkv --cluster` shows which. Run `etcdctl alarm disarm`, then replace that member)",
+  };
+}
 
 function raised(alarm: string): string {
-  return alarm in ALARMS ? `the ${alarm} alarm is raised${ALARMS[alarm]}` : `alarm ${alarm} is raised`;
+  const advice = alarmAdvice()[alarm];
+  return advice ? `the ${alarm} alarm is raised${advice}` : `alarm ${alarm} is raised`;
 }
 
 function unhealthy(reasons: string[]): ClusterHealth {

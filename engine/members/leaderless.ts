@@ -1,4 +1,4 @@
-import { electionTimes } from "../../config";
+import { electionTimes, keyName } from "../../config";
 import { type Cluster, DeadlineError } from "../cluster";
 import { ANY_FAILURE, type LivePod, type PublicStatus, tolerate } from "../ports";
 import { mayVote } from "./health-check";
@@ -86,8 +86,8 @@ export async function splitAdvice(cluster: Cluster): Promise<string | undefined>
   if (!isSplit(report) || mayHideQuorum(report)) return undefined;
   const names = report.leaderless.map(({ name }) => name);
   const [causes, keys] = cluster.spec.hosts
-    ? ["DNS and firewalls", "etcd:extraArgs or etcd:extraEnv"]
-    : ["DNS and NetworkPolicies", "etcd:pod, etcd:extraArgs or etcd:extraEnv"];
+    ? ["DNS and firewalls", `${keyName("extraArgs")} or ${keyName("extraEnv")}`]
+    : ["DNS and NetworkPolicies", `${keyName("pod")}, ${keyName("extraArgs")} or ${keyName("extraEnv")}`];
   const state = names.length > 1 ? "run without a leader, so they" : "runs without a leader, so it";
   return `${names.join(", ")} ${state} cannot reach a majority on port 2380. Check ${causes}. If a setting is the cause, such as ${keys}, correct it: an update restarts such members only if their settings change`;
 }

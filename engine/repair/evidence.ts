@@ -1,4 +1,12 @@
-import { type CodedProblem, type EtcdSpec, memberName, minorOf, minorsBetween, versionInTag } from "../../config";
+import {
+  type CodedProblem,
+  type EtcdSpec,
+  keyName,
+  memberName,
+  minorOf,
+  minorsBetween,
+  versionInTag,
+} from "../../config";
 import type { KubeObject } from "../../manifests";
 import { missingPermissionsProblem } from "../checks";
 import { type Cluster, isOnKubernetes, type Observation } from "../cluster";
@@ -95,7 +103,7 @@ function podSigns(
     // A version change queries the members' versions before every restart, but right now they accept no client.
     ...(found.version !== undefined &&
     Math.abs(minorsBetween(minorOf(found.version), minorOf(wanted))) > (prepared ? 1 : 0)
-      ? [`${pod.name} runs etcd ${found.version} instead of ${wanted}: set etcd:version back for this update`]
+      ? [`${pod.name} runs etcd ${found.version} instead of ${wanted}: set ${keyName("version")} back for this update`]
       : []),
   ];
 }

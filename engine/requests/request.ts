@@ -1,4 +1,12 @@
-import { type ConfigProblem, type EtcdSpec, isSnapshot, problem, type RuleAndFix, withoutToken } from "../../config";
+import {
+  type ConfigProblem,
+  type EtcdSpec,
+  isSnapshot,
+  keyName,
+  problem,
+  type RuleAndFix,
+  withoutToken,
+} from "../../config";
 
 /** The config keys whose values are one-time requests. */
 const KEYS = {
@@ -48,7 +56,7 @@ export function requestProblem({ kind, value }: Request, { rule, fix }: RuleAndF
 
 /** Formats a request as a line of the config. */
 export function requestText({ kind, value }: Request): string {
-  return `etcd:${KEYS[kind]}: ${value}`;
+  return `${keyName(KEYS[kind])}: ${value}`;
 }
 
 /** The same request with a value that was never used. */

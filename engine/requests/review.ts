@@ -1,4 +1,4 @@
-import { describeProblem, type RuleAndFix, withoutToken } from "../../config";
+import { describeProblem, type RuleAndFix, terms, withoutToken } from "../../config";
 import type { PlanStep } from "../plan";
 import { type Entry, entryFor, type Ledger } from "./ledger";
 import { anew, type Request, requestProblem, requestText, unused } from "./request";
@@ -29,10 +29,12 @@ export interface RequestDecision {
 
 const FINAL = "No later update acts on this value";
 
-const OF_UNKNOWN_AGE: RequestProblem = {
-  rule: "the stack's state is newer than the cluster, so the value may be an old one, or copied from another config",
-  fix: "Check that it is meant for this cluster",
-};
+function ofUnknownAge(): RequestProblem {
+  return {
+    rule: `${terms().state} is newer than the cluster, so the value may be an old one, or copied from another config`,
+    fix: "Check that it is meant for this cluster",
+  };
+}
 
 /**
  * Decides whether a request is due. A request that cannot run is declined, not refused: a refusal records nothing, so a
@@ -49,7 +51,7 @@ export async function judge(
   const entry = entryFor(ledger, request);
   if (entry) return { isDue: false, warning: usedWarning(entry, ledger, found) };
   const isMeant = hasState || found.isCalledFor || followsAdvice(request, ledger);
-  const problem = isMeant ? await found.problem() : OF_UNKNOWN_AGE;
+  const problem = isMeant ? await found.problem() : ofUnknownAge();
   if (!problem) return { isDue: true };
   const reason = `${problem.rule}. ${problem.fix}`;
   const warning = problem.isWrongMember

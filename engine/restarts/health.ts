@@ -1,4 +1,4 @@
-import { type CodedProblem, type FailureCode, peerUrl, type Scheme } from "../../config";
+import { type CodedProblem, type FailureCode, keyName, peerUrl, type Scheme } from "../../config";
 import { type Cluster, CORRUPT, lastingProblem, observe, Refusal } from "../cluster";
 import { fixedByRestart, hasLostData, waitsForCertificate, waitsForConfigMap } from "../data";
 import { type ClusterHealth, NO_SPACE, readHealth, remedyAmong, splitAdvice } from "../members";
@@ -58,10 +58,10 @@ function codeFor(cluster: Cluster, { reasons, alarms = [], seen }: ClusterHealth
 
 function fixFor(cluster: Cluster, { reasons, alarms = [], seen }: ClusterHealth): string {
   if (reasons.length === 1 && alarms.includes(NO_SPACE))
-    return "Set etcd:maintenance.defragment to a new value, or raise etcd:settings.quota. The rest of the update then goes ahead";
+    return `Set ${keyName("maintenance.defragment")} to a new value, or raise ${keyName("settings.quota")}. The rest of the update then goes ahead`;
   if (alarms.includes(CORRUPT)) return "Do that first, then run this update again";
   if (!cluster.spec.tls && seen?.pods.some(({ missing }) => missing?.some(({ kind }) => kind === "Secret")))
-    return "Members still need their certificates while TLS is being removed. Update with etcd:tls as before, which writes the missing Secret again, and then remove etcd:tls";
+    return `Members still need their certificates while TLS is being removed. Update with ${keyName("tls")} as before, which writes the missing Secret again, and then remove ${keyName("tls")}`;
   const failures = seen?.pods.filter(isFailing).map(({ failure }) => failure!) ?? [];
   if (failures.length > 0)
     return `${remedyAmong(cluster, failures, seen!.workload)}. An update gives new settings to the members that are down first`;

@@ -1,4 +1,4 @@
-import { memberName, minorOf } from "../../config";
+import { memberName, minorOf, terms } from "../../config";
 import { type KubeObject, PLAIN, peerScheme, stageOf } from "../../manifests";
 import {
   awaitTemplate,
@@ -169,7 +169,7 @@ export class Rollback {
     const down = pods.filter(({ ready, exit = "other" }) => !ready && exit === "other").map(({ name }) => name);
     const [name, ...others] = [...down, ...this.withoutPod(pods)];
     if (error.failureCode === "ETCD_MEMBER_NOT_READY" && name && others.length === 0)
-      error.message += `\nNo other member restarts until ${name} is back. Remove the cause, or revert the config and run pulumi up, which first gives ${name} its previous ${this.cluster.platform.words.template}`;
+      error.message += `\nNo other member restarts until ${name} is back. Remove the cause, or revert the config and run ${terms().update}, which first gives ${name} its previous ${this.cluster.platform.words.template}`;
     return error;
   }
 }

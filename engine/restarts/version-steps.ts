@@ -1,4 +1,4 @@
-import { describeProblem, type Minor, minorOf, minorsBetween, nextMinor } from "../../config";
+import { describeProblem, keyName, type Minor, minorOf, minorsBetween, nextMinor } from "../../config";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, type Journal, type Observation, overdue } from "../cluster";
 import { readHealth } from "../members";
 import { displayText, type VersionStep } from "../plan";
@@ -162,7 +162,8 @@ function snapshot(cluster: Cluster): ReasonOf {
 
 async function settle(cluster: Cluster, live: LiveVersions, to: Minor): Promise<string | undefined> {
   const other = live.members.find(({ server }) => minorOf(server) !== to);
-  if (other) return `${other.name} runs ${other.server}: if that is what the image contains, etcd:version is wrong`;
+  if (other)
+    return `${other.name} runs ${other.server}: if that is what the image contains, ${keyName("version")} is wrong`;
   const enabled = downgradeOf(live);
   if (enabled !== undefined && enabled !== to) return setDowngrade(cluster, undefined);
   if (enabled !== undefined) return "the downgrade has not ended yet";

@@ -3,6 +3,7 @@ import {
   type EtcdSpec,
   isNewerMinor,
   jumpProblem,
+  keyName,
   type Minor,
   memberName,
   minorOf,
@@ -146,7 +147,7 @@ export function refuseNewerRelease({ version, image, hosts }: EtcdSpec, updated:
   if (!found || hosts) return;
   throw new FatalError(
     "ETCD_VERSION_MISMATCH",
-    `the image ${image} contains etcd ${found.server}, but etcd:version is ${version}, so no member restarts after ${found.name}. To upgrade, set etcd:version to ${found.server}. Otherwise set etcd:image to an image of etcd ${minorOf(version)}`,
+    `the image ${image} contains etcd ${found.server}, but ${keyName("version")} is ${version}, so no member restarts after ${found.name}. To upgrade, set ${keyName("version")} to ${found.server}. Otherwise set ${keyName("image")} to an image of etcd ${minorOf(version)}`,
   );
 }
 
@@ -191,7 +192,7 @@ export function silenceProblem({ version }: EtcdSpec, live: LiveVersions, from: 
       path: "etcd:version",
       value: version,
       rule: `must not change the minor release of etcd while no member reports its version (${live.silent.join(", ") || "there are no members"})`,
-      fix: `Fix the members first, with etcd:version ${from}`,
+      fix: `Fix the members first, with ${keyName("version")} ${from}`,
     },
   ];
 }
@@ -214,7 +215,7 @@ function storageChange({ members }: LiveVersions, target: Minor): string {
 }
 
 function otherBinary({ version, hosts }: EtcdSpec, running: string[]): string {
-  return `members run etcd ${running.join(", ")}, but etcd:version is ${version}. Replace ${hosts!.binary} on every host and set rollout.restart, or set binary.file, which is copied to the hosts`;
+  return `members run etcd ${running.join(", ")}, but ${keyName("version")} is ${version}. Replace ${hosts!.binary} on every host and set rollout.restart, or set binary.file, which is copied to the hosts`;
 }
 
 function consequence(live: LiveVersions, target: Minor): string {

@@ -1,4 +1,4 @@
-import { type CheckName, type CodedProblem, codedProblem, type EtcdSpec } from "../../config";
+import { type CheckName, type CodedProblem, codedProblem, type EtcdSpec, keyName } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { type ApiRejection, expected } from "../ports";
@@ -89,15 +89,17 @@ function dryRunProblems(spec: EtcdSpec, { answer, quotas, present, next, isPrevi
   return refusal.rule === "openshift-scc" ? {} : { problems: [refusedPodProblem(spec, refusal)] };
 }
 
-const FIXES: Partial<Record<NonNullable<ApiRejection["rule"]>, string>> = {
-  "pod-security": "Correct etcd:pod: the defaults meet the `restricted` standard",
-  "missing-object": "Create it again, or correct etcd:pod",
-};
+function rejectionFixes(): Partial<Record<NonNullable<ApiRejection["rule"]>, string>> {
+  return {
+    "pod-security": `Correct ${keyName("pod")}: the defaults meet the \`restricted\` standard`,
+    "missing-object": `Create it again, or correct ${keyName("pod")}`,
+  };
+}
 
 export function refusedPodProblem({ namespace }: EtcdSpec, { rule, text }: ApiRejection): CodedProblem {
   const fix = rule
-    ? (FIXES[rule] ?? "Set etcd:resources to fit, or have the rule of the namespace changed")
-    : "Make etcd:pod comply, or have the policy changed";
+    ? (rejectionFixes()[rule] ?? `Set ${keyName("resources")} to fit, or have the rule of the namespace changed`)
+    : `Make ${keyName("pod")} comply, or have the policy changed`;
   return codedProblem(
     "ETCD_POD_REJECTED",
     "namespace",

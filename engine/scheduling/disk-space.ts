@@ -1,4 +1,12 @@
-import { type CodedProblem, chosenFlags, codedProblem, type EtcdSpec, quantityValue, quotaOf } from "../../config";
+import {
+  type CodedProblem,
+  chosenFlags,
+  codedProblem,
+  type EtcdSpec,
+  keyName,
+  quantityValue,
+  quotaOf,
+} from "../../config";
 import { bytes, type Cluster, FULL, isOnKubernetes } from "../cluster";
 import { readClaim } from "../data";
 import { type LivePod, type MemberStorage, tolerate } from "../ports";
@@ -43,7 +51,7 @@ export async function shortageOf(
   const largest = Number.isFinite(quotaOf(spec)) ? Math.max(size, quotaOf(spec)) : size;
   return {
     text: `${needs}, and about ${bytes(free)} of its volume are free`,
-    fix: `raise etcd:storage.size to ${Math.ceil((2 * largest + WAL) / FULL / 1024 ** 3)}Gi`,
+    fix: `raise ${keyName("storage.size")} to ${Math.ceil((2 * largest + WAL) / FULL / 1024 ** 3)}Gi`,
   };
 }
 

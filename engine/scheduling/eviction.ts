@@ -1,4 +1,4 @@
-import { type CodedProblem, codedProblem, memberName } from "../../config";
+import { type CodedProblem, codedProblem, memberName, terms } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { expected, tolerate } from "../ports";
@@ -57,7 +57,7 @@ export function budgetProblems({ spec }: KubeCluster, all: Budget[], pod: PodObj
   if (expectedPods === 0 || desiredHealthy < expectedPods) return [];
   return found(
     `PodDisruptionBudget ${names[0]} needs all ${expectedPods} pods, so Kubernetes evicts no member`,
-    names[0] === spec.name ? "Somebody has edited it: run `pulumi up --refresh`" : "Let it allow one disruption",
+    names[0] === spec.name ? `Somebody has edited it: run ${terms().reapply}` : "Let it allow one disruption",
   );
 }
 

@@ -1,4 +1,4 @@
-import { type CheckName, describeProblem, type EtcdSpec } from "../../config";
+import { type CheckName, describeProblem, type EtcdSpec, keyName } from "../../config";
 import { refuse } from "../cluster";
 import { type Prediction, type RestartProblems, skipAdvice } from "./pod";
 
@@ -44,7 +44,7 @@ export function judge(
 ): Required<RestartProblems> {
   const name = skippedBy(spec, check);
   if (name) {
-    const lead = `the update goes ahead despite this problem, because etcd:rollout.skipChecks has \`${name}\``;
+    const lead = `the update goes ahead despite this problem, because ${keyName("rollout.skipChecks")} has \`${name}\``;
     return { problems: [], warnings: problems.map((problem) => `${lead}: ${describeProblem(problem)}`) };
   }
   const advised = problems.map(({ skipIf = NAMED_CHECKS[check].skipIf, ...problem }) => ({

@@ -1,3 +1,4 @@
+import { keyName } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { closedBy, isSelected } from "./nodes";
 import type { PodFields, PodObject } from "./pod";
@@ -56,10 +57,10 @@ export function apartRule(pod: PodObject, nodes: KubeObject[], others: PodObject
     const fewest = all.length < minDomains ? 0 : Math.min(...all.map(count));
     return ({ metadata }) => {
       const domain = metadata.labels?.[topologyKey];
-      if (domain === undefined) return `lacks the label ${topologyKey} of etcd:pod.topologySpreadConstraints`;
+      if (domain === undefined) return `lacks the label ${topologyKey} of ${keyName("pod.topologySpreadConstraints")}`;
       const skew = count(domain) + Number(selects(labelSelector, pod.metadata.labels)) - fewest;
       return skew > maxSkew
-        ? `would put too many members into ${domain} for etcd:pod.topologySpreadConstraints`
+        ? `would put too many members into ${domain} for ${keyName("pod.topologySpreadConstraints")}`
         : undefined;
     };
   });

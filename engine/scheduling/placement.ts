@@ -1,4 +1,4 @@
-import { codedProblem } from "../../config";
+import { codedProblem, keyName } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { LIST_VOLUMES, may, readClaim } from "../data";
@@ -141,7 +141,7 @@ class Scheduler {
     );
     if (!full && !seesAll) this.doubts.add(unseenWarning("nodes", "list the pods of all namespaces"));
     return full
-      ? { node: name, why: full, fix: "Free up resources there, or lower etcd:resources.requests" }
+      ? { node: name, why: full, fix: `Free up resources there, or lower ${keyName("resources.requests")}` }
       : undefined;
   }
 
@@ -184,11 +184,11 @@ function whyClosed({ spec }: PodObject, node: KubeObject): NodeProblem | undefin
     return {
       node: name,
       why: `does not match the pod's ${lacking ? `nodeSelector, as it lacks the label ${lacking.join("=")}` : "node affinity"}`,
-      fix: "Correct etcd:pod, or the node's labels",
+      fix: `Correct ${keyName("pod")}, or the node's labels`,
     };
   const taint = closedBy(node, spec);
   if (taint === "cordon") return { node: name, why: "is cordoned", fix: `Run \`kubectl uncordon ${name}\`` };
-  const fix = "Remove the taint, or add it to etcd:pod.tolerations";
+  const fix = `Remove the taint, or add it to ${keyName("pod.tolerations")}`;
   return taint && { node: name, why: `has the taint ${taint.key}:${taint.effect}`, fix };
 }
 
@@ -207,7 +207,7 @@ function noNodeProblem(
   // A replacement copies the data from another member.
   const move =
     spec.replicas > 1
-      ? `To move the member to another node, set etcd:rollout.replace to ${member} in a separate update, which deletes its volume and copies the data from the other members`
+      ? `To move the member to another node, set ${keyName("rollout.replace")} to ${member} in a separate update, which deletes its volume and copies the data from the other members`
       : "The only member of a cluster cannot move to another node";
   const other = isPinned ? hasOther && move : !canAdd && "A new node could not run it either";
   const fix = [verdicts[0]?.fix ?? "Add a node", other].filter(Boolean).join(". ");

@@ -1,4 +1,4 @@
-import type { CheckName, CodedProblem } from "../../config";
+import { type CheckName, type CodedProblem, keyName } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { LivePod } from "../ports";
 import type { PodResources } from "./requests";
@@ -70,7 +70,7 @@ export interface RestartProblems {
 
 /** The advice at the end of a message from a check that the config can skip. */
 export function skipAdvice(check: CheckName): string {
-  return `add \`${check}\` to etcd:rollout.skipChecks`;
+  return `add \`${check}\` to ${keyName("rollout.skipChecks")}`;
 }
 
 /** The warning for a check that the deployer lacks the permission to run. */

@@ -1,4 +1,4 @@
-import { type CodedProblem, codedProblem } from "../../config";
+import { type CodedProblem, codedProblem, keyName } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { ifAllowed } from "./if-allowed";
@@ -41,7 +41,7 @@ export function exceededQuotas(quotas: Quota[], current: PodFields, next: PodFie
         const { name, namespace } = quota.metadata;
         const rule = `a restarted member would get no pod: it needs ${need} of ${key}, the other members and pods use ${use}, and ResourceQuota ${name} allows ${limit}`;
         const canShrink = !key.endsWith("pods") && others + ROUNDING < amount(limit);
-        const fix = `Have the quota raised to at least ${sum}, or stop pods that are not members${canShrink ? ", or lower etcd:resources" : ""}`;
+        const fix = `Have the quota raised to at least ${sum}, or stop pods that are not members${canShrink ? `, or lower ${keyName("resources")}` : ""}`;
         return codedProblem("ETCD_POD_REJECTED", "namespace", namespace, rule, fix);
       });
     });

@@ -1,5 +1,5 @@
 import type { X509Certificate } from "node:crypto";
-import { type IssuerRef, type LeafSpec, ownCertificates } from "../../config";
+import { type IssuerRef, keyName, type LeafSpec, ownCertificates } from "../../config";
 import { failedStep, type Journal, type KubeCluster } from "../cluster";
 import type { PlanStep } from "../plan";
 import {
@@ -114,7 +114,7 @@ export class RenewedChains {
     const now = this.cluster.ports.clock.now();
     const next = firstEndingCa(chain, this.bundle, now);
     if (!next)
-      return "signs with a CA that members do not trust yet. Set etcd:tls.rotate to a new value to rotate to that CA";
+      return `signs with a CA that members do not trust yet. Set ${keyName("tls.rotate")} to a new value to rotate to that CA`;
     if (endOf(next) > endOf(ca) && isAccepted(chain, [this.bundle], now)) return undefined;
     return "has no chain that lasts longer. Renew that CA, and run an update before it expires";
   }

@@ -6,6 +6,7 @@ import {
   certificateOf,
   clientServiceName,
   type EtcdSpec,
+  keyName,
   memberHost,
   peerServiceHosts,
 } from "../../config";
@@ -140,8 +141,8 @@ function untrusted(
   if (fault.unknown && caFault) return [caFault.rule, caFault.fix];
   if (fault.unknown) {
     return [
-      `contains a certificate that chains neither to its own ca.crt nor to etcd:tls.trustedCAs: ${fault.why}`,
-      "Write the CA that signed it into ca.crt, or add that CA to etcd:tls.trustedCAs",
+      `contains a certificate that chains neither to its own ca.crt nor to ${keyName("tls.trustedCAs")}: ${fault.why}`,
+      `Write the CA that signed it into ca.crt, or add that CA to ${keyName("tls.trustedCAs")}`,
     ];
   }
   return [
@@ -165,7 +166,7 @@ export async function readGiven(cluster: KubeCluster, alias: Alias): Promise<Sec
   const wrong = files ? `${files.rule}. ${files.fix}` : "does not exist";
   throw new FatalError(
     "ETCD_CERTIFICATE_UNUSABLE",
-    `etcd:tls.secrets.${alias}: Secret ${spec.namespace}/${secretName} ${wrong}`,
+    `${keyName("tls.secrets")}.${alias}: Secret ${spec.namespace}/${secretName} ${wrong}`,
   );
 }
 

@@ -5,6 +5,7 @@ import {
   type EtcdSpec,
   type IssuerRef,
   isBlank,
+  keyName,
   type LeafAlias,
   type LeafSpec,
   leafPath,
@@ -81,8 +82,8 @@ function checkedCa(certificate: string, caFile: string, ref: IssuerRef, further:
   throw new FatalError(
     "ETCD_CERTIFICATE_UNUSABLE",
     ca.includes("BEGIN CERTIFICATE")
-      ? `certificates of ${label} chain neither to the CA that it returns nor to etcd:tls.trustedCAs`
-      : `${label} returns no CA certificate (ca.crt is empty), so nobody could verify its certificates. Add its CA to etcd:tls.trustedCAs, or use a CA or Vault issuer`,
+      ? `certificates of ${label} chain neither to the CA that it returns nor to ${keyName("tls.trustedCAs")}`
+      : `${label} returns no CA certificate (ca.crt is empty), so nobody could verify its certificates. Add its CA to ${keyName("tls.trustedCAs")}, or use a CA or Vault issuer`,
   );
 }
 

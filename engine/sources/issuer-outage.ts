@@ -1,5 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
-import { type CodedProblem, certificateName, type EtcdSpec, type IssuerRef, type LeafSpec } from "../../config";
+import {
+  type CodedProblem,
+  certificateName,
+  type EtcdSpec,
+  type IssuerRef,
+  type LeafSpec,
+  pathName,
+} from "../../config";
 import { CERT_MANAGER, type KubeObject, renderCertificates } from "../../manifests";
 import { checkMaterial, isReady, lifetimeFault } from "../certificates";
 import { type Cluster, contains, isOnKubernetes, type KubeCluster, readBundle, signerOf } from "../cluster";
@@ -64,7 +71,7 @@ export function isAmong(outages: IssuerOutage[], ref: IssuerRef): boolean {
 }
 
 export function outageText({ problem: { path, rule } }: IssuerOutage): string {
-  return `${path}: ${rule}. No certificate is renewed, and no CA leaves the trust bundle, until you repair it or name another issuer`;
+  return `${pathName(path)}: ${rule}. No certificate is renewed, and no CA leaves the trust bundle, until you repair it or name another issuer`;
 }
 
 /** Whether the live Certificate matches the spec and is issued. It stays Ready while a renewal is stuck. */

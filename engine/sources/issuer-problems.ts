@@ -1,4 +1,4 @@
-import type { CodedProblem, IssuerRef } from "../../config";
+import { type CodedProblem, type IssuerRef, keyName, pathName, terms } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
 import { notReady } from "../certificates";
 import type { KubeCluster } from "../cluster";
@@ -26,7 +26,7 @@ export function noCertManager(path: string, value?: string): CodedProblem {
     path: `etcd:${path}`,
     value,
     rule: "the cluster does not serve cert-manager.io/v1: cert-manager is not installed",
-    fix: "Install cert-manager with its CRDs, use etcd:tls.ca instead, or remove etcd:tls",
+    fix: `Install cert-manager with its CRDs, use ${keyName("tls.ca")} instead, or remove ${keyName("tls")}`,
     missing: true,
   };
 }
@@ -65,7 +65,7 @@ async function missingIssuer(
       path: `${path}.kind`,
       value: ref.kind,
       rule: `${label} does not exist, but there is ${otherKind === "Issuer" ? "an Issuer" : "a ClusterIssuer"} of that name`,
-      fix: `Set ${path}.kind to ${otherKind}`,
+      fix: `Set ${pathName(path)}.kind to ${otherKind}`,
     };
   }
   const elsewhere = ref.kind === "Issuer" ? await issuerNamespaces(ports, ref.name) : [];
@@ -78,7 +78,9 @@ async function missingIssuer(
       : `${label} does not exist`,
     fix: elsewhere.length
       ? "Create the Issuer in the cluster's own namespace, or use a ClusterIssuer"
-      : "Create it first (cert-manager would wait for it forever), or name another issuer. If the program creates it, add it to the cluster's dependsOn",
+      : ["Create it first (cert-manager would wait for it forever), or name another issuer", terms().dependsOn ?? []]
+          .flat()
+          .join(". "),
     missing: true,
   };
 }
@@ -107,7 +109,7 @@ function unusable(
   if (issuer.type === "acme" && !hasTrustedCas) {
     return {
       rule: `${label} is an ACME issuer: it returns no CA, so nobody could verify its certificates`,
-      fix: "Add the CAs with which it signs to etcd:tls.trustedCAs, or use a CA, Vault or other private issuer",
+      fix: `Add the CAs with which it signs to ${keyName("tls.trustedCAs")}, or use a CA, Vault or other private issuer`,
     };
   }
   if (issuer.ready) return undefined;

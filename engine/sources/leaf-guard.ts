@@ -1,4 +1,4 @@
-import type { IssuerRef, LeafSpec } from "../../config";
+import { type IssuerRef, type LeafSpec, terms } from "../../config";
 import { FatalError, type KubeCluster, readTrustedCas, startedBundles } from "../cluster";
 import { certificatesOf, isAccepted, refusedCas } from "../x509";
 import { learnCa, peekCa } from "./issuer-ca";
@@ -30,7 +30,7 @@ export class LeafGuard {
     if (certificatesOf(ca).length > 1 && isAccepted(await this.nextLeaf(leaf, ref), started, now)) return;
     throw new FatalError(
       "ETCD_PARTIAL_UPDATE",
-      `Certificate for Secret ${this.cluster.spec.namespace}/${secretName} was not changed: ${ref.kind} ${ref.name} signs with ${strange[0]}, which not every member trusts yet. Run the update of the whole stack, without --target or --exclude: it first adds that CA to the trust bundle`,
+      `Certificate for Secret ${this.cluster.spec.namespace}/${secretName} was not changed: ${ref.kind} ${ref.name} signs with ${strange[0]}, which not every member trusts yet. Run ${terms().wholeUpdate}: it first adds that CA to the trust bundle`,
     );
   }
 

@@ -1,5 +1,5 @@
 import type { X509Certificate } from "node:crypto";
-import { certificateName, durationSeconds, type LeafSpec, ownCertificates } from "../../config";
+import { certificateName, durationSeconds, type LeafSpec, ownCertificates, terms } from "../../config";
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import {
   type CertificateObject,
@@ -187,7 +187,7 @@ async function rememberToken({ ports, spec }: KubeCluster, name: string, token: 
   } catch (error) {
     // If the object was deleted, this patch tries to create a Certificate without a spec.
     const isGone = (await ports.kube.get(CERT_MANAGER, "Certificate", namespace, name)) === undefined;
-    const text = `Certificate ${namespace}/${name} was deleted during the update. Run \`pulumi up --refresh\`, which creates it again`;
+    const text = `Certificate ${namespace}/${name} was deleted during the update. Run ${terms().reapply}, which creates it again`;
     throw isGone ? new FatalError("ETCD_CHANGED_EXTERNALLY", text) : error;
   }
 }

@@ -1,4 +1,4 @@
-import { type EtcdSpec, electionTimes } from "../../config";
+import { type EtcdSpec, electionTimes, keyName } from "../../config";
 import type { Findings } from "../update";
 
 /*
@@ -15,7 +15,7 @@ export function httpPortRisks({ steps }: Findings, previous: EtcdSpec | undefine
 /** The line for a config that turns `settings.httpPort` on, including for a new cluster. */
 export function httpPortNotes(previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
   if (!hasOwnHttpPort(spec) || (previous && hasOwnHttpPort(previous))) return [];
-  return [`keep etcd:settings.httpPort only if your clients use gRPC, or retry: ${failure(spec)}`];
+  return [`keep ${keyName("settings.httpPort")} only if your clients use gRPC, or retry: ${failure(spec)}`];
 }
 
 function hasOwnHttpPort({ settings, tls }: EtcdSpec): boolean {

@@ -6,6 +6,7 @@ import {
   chosenFlags,
   diffSpecs,
   type EtcdSpec,
+  keyName,
   showingUnknown,
 } from "../../config";
 import { type Cost, costLine, costOf, leaseRisks, lossWarnings, rollingRestartsIn, stepLines } from "../plan";
@@ -103,7 +104,7 @@ function clientLines(plan: PlanSummary, previous: EtcdSpec | undefined, spec: Et
     ...(previous ? historyLines(previous, spec) : []),
     ...(restarted.length > 0 ? [`the update restarts ${[...new Set(restarted)].join(", ")}`] : []),
     ...(awaitsClients
-      ? ["clients must load both CAs and their new certificate before you remove etcd:tls.pauseCAChange"]
+      ? [`clients must load both CAs and their new certificate before you remove ${keyName("tls.pauseCAChange")}`]
       : keepsOld && previous?.tls?.rotate !== spec.tls?.rotate
         ? ["clients must load their new certificate before the old one expires"]
         : []),
@@ -126,7 +127,7 @@ function undeclaredClients({ tls }: EtcdSpec): string[] {
   const declared = (tls?.applications ?? []).filter(({ restart, reloads }) => restart?.length || reloads);
   const others = (tls?.clients ?? []).filter(({ alias }) => !declared.some((each) => each.alias === alias));
   const names = others.map(({ alias }) => applicationOf(alias)).join(", ");
-  return names ? [`etcd:tls.clients has neither \`restart\` nor \`reloads\` for ${names}`] : [];
+  return names ? [`${keyName("tls.clients")} has neither \`restart\` nor \`reloads\` for ${names}`] : [];
 }
 
 function configRisks(previous: EtcdSpec, spec: EtcdSpec): string[] {

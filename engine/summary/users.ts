@@ -1,4 +1,4 @@
-import { type EtcdSpec, same } from "../../config";
+import { type EtcdSpec, keyName, same } from "../../config";
 import { quote } from "../../manifests";
 import { type Cluster, type KubeCluster, refuse } from "../cluster";
 import { type PlanStep, stepLines } from "../plan";
@@ -55,5 +55,5 @@ async function leftStale(cluster: KubeCluster, work: TokenWork | undefined): Pro
 }
 
 function takesNoPassword(user: string): string {
-  return `etcd:auth.users[${user}].secretName has no effect, because etcd accepts no password for a user that was created without one. Add a user with another name, or delete this one (\`etcdctl user delete ${quote(user)}\`) and update again`;
+  return `${keyName("auth.users")}[${user}].secretName has no effect, because etcd accepts no password for a user that was created without one. Add a user with another name, or delete this one (\`etcdctl user delete ${quote(user)}\`) and update again`;
 }

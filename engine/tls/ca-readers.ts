@@ -4,14 +4,16 @@ import {
   certificateOf,
   codedProblem,
   type IssuerRef,
+  keyName,
   type LeafSpec,
   leafPath,
   type TlsSpec,
+  terms,
   trustBundleName,
 } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
 import type { Planning } from "../action";
-import { type Application, type ApplicationProblem, PAUSE_KEY, readApplications, readsOurFiles } from "../applications";
+import { type Application, type ApplicationProblem, readApplications, readsOurFiles } from "../applications";
 import type { KubePorts } from "../ports";
 import { peekCa } from "../sources";
 import { anchorsOf, certificatesBeyond, certificatesOf, type Trust } from "../x509";
@@ -73,7 +75,7 @@ async function otherIssuer(
   if (differs === false) return undefined;
   const rule = `does not use the trust bundle, and Secret ${leaf.secretName} has a different issuer from the server certificate, so its ca.crt ${differs ? "lacks" : "may lack"} the members' CA after each renewal`;
   if (isNew && differs) return { ...problemOf(application, rule, mountFirst(planning)), isCertain: true };
-  const fix = `${mountFirst(planning)}, or give it the new CA while ${PAUSE_KEY} is true`;
+  const fix = `${mountFirst(planning)}, or give it the new CA while ${keyName("tls.pauseCAChange")} is true`;
   return { ...problemOf(application, rule, fix), cutsOff: !previous?.tls?.pauseCAChange };
 }
 
@@ -112,7 +114,7 @@ async function staleCopy(
     const rule = `does not use the trust bundle, but ${kind} ${name}, which ${isOfMembers ? "never has both CAs" : "has the members' old CA and lacks the new one"}`;
     if (isOfMembers)
       return { ...problemOf(application, rule, mountFirst(planning)), isCertain: !servesOldServerCert(observation) };
-    const fix = `${mountFirst(planning)}. Or, while ${PAUSE_KEY} is true, put the caBundle output there and restart the application`;
+    const fix = `${mountFirst(planning)}. Or, while ${keyName("tls.pauseCAChange")} is true, put ${terms().caBundle} there and restart the application`;
     return problemOf(application, rule, fix);
   }
   return undefined;

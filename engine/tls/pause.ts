@@ -4,8 +4,10 @@ import {
   codedProblem,
   heldSecretName,
   type IssuerRef,
+  keyName,
   type LeafSpec,
   memberHost,
+  terms,
 } from "../../config";
 import { hasTlsMembers, type KubeAction, type Part, type Planning, type Update } from "../action";
 import { checkMaterial, checkNames } from "../certificates";
@@ -24,8 +26,6 @@ import {
 } from "../x509";
 import { serverLeaf, servesOldServerCert, writeHeld } from "./held-server";
 
-const KEY = "etcd:tls.pauseCAChange";
-
 /** The trust bundle after this update. While a CA rotation is paused, no CA is removed from it. */
 export async function keptTrust(update: Update, settled: Trust | undefined): Promise<Trust | undefined> {
   if (!update.request.spec.tls?.pauseCAChange) return settled;
@@ -39,8 +39,8 @@ async function mentionPause(planning: Planning, settled: Trust | undefined): Pro
   const old = certificatesBeyond(bundle?.pem ?? "", (settled ?? bundle)?.pem);
   const warning =
     old.length > 0 || servesOldServerCert(observation)
-      ? `${KEY} pauses the CA rotation: members still trust ${describeOldCas(old, settled) || "the old CA"}, and keep their server certificate. When every client has loaded the caBundle output and its new certificate, remove the key`
-      : `${KEY} is set: a CA rotation pauses as soon as the members trust both CAs`;
+      ? `${keyName("tls.pauseCAChange")} pauses the CA rotation: members still trust ${describeOldCas(old, settled) || "the old CA"}, and keep their server certificate. When every client has loaded ${terms().caBundle} and its new certificate, remove the key`
+      : `${keyName("tls.pauseCAChange")} is set: a CA rotation pauses as soon as the members trust both CAs`;
   return { warnings: [warning] };
 }
 
@@ -173,5 +173,5 @@ function notRenewed(update: Update, { held, validTo }: Renewal, why = "the old C
       ),
     ]);
   }
-  return `the server certificate in Secret ${heldSecretName(update.request.spec)} is not renewed: ${why}. Remove ${KEY} before it expires on ${validTo}`;
+  return `the server certificate in Secret ${heldSecretName(update.request.spec)} is not renewed: ${why}. Remove ${keyName("tls.pauseCAChange")} before it expires on ${validTo}`;
 }

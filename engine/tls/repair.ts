@@ -1,4 +1,4 @@
-import type { CodedProblem, EtcdSpec } from "../../config";
+import { type CodedProblem, type EtcdSpec, keyName } from "../../config";
 import type { Action, KubeAction, Planning, Update } from "../action";
 import { refreshMounts } from "../certificates";
 import { type Observation, Refusal, refuse } from "../cluster";
@@ -178,6 +178,6 @@ function noWayOut({ name }: EtcdSpec, reason: string): CodedProblem {
     path: "etcd:tls",
     value: "absent",
     rule: `TLS cannot be removed from ${name} now: ${reason}, and members still need their certificates while they are restarted`,
-    fix: "Update with etcd:tls as before, which reissues the certificates, and then remove etcd:tls. If their issuer is down, use etcd:tls.ca for that update",
+    fix: `Update with ${keyName("tls")} as before, which reissues the certificates, and then remove ${keyName("tls")}. If their issuer is down, use ${keyName("tls.ca")} for that update`,
   };
 }

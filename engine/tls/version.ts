@@ -1,4 +1,4 @@
-import { type EtcdSpec, memberName, minorOf } from "../../config";
+import { type EtcdSpec, keyName, memberName, minorOf } from "../../config";
 import { type Action, type Planned, type Planning, wantedCluster } from "../action";
 import { type Cluster, refuse } from "../cluster";
 import type { VersionStep } from "../plan";
@@ -19,8 +19,9 @@ import {
 } from "../restarts";
 import { repairTrust } from "./repair";
 
-const UNKNOWN_VERSION =
-  "no member reports its etcd version now: further steps for the change of etcd:version are known when the members serve again";
+function unknownVersion(): string {
+  return `no member reports its etcd version now: further steps for the change of ${keyName("version")} are known when the members serve again`;
+}
 
 /** Prepares the cluster for a new etcd version before the first member runs it. Returns the steps for afterwards. */
 export const beforeVersion: Action<Plan, VersionStep[]> = {
@@ -76,7 +77,7 @@ async function planPreparation(
   if (restarting) refuse([...versionProblems(spec, live), ...(isRepaired ? [] : silence)]);
   const result = answers ? after.filter(({ kind }) => kind !== "version-ask") : after;
   if (isPrepared) return { result };
-  const notes = isRepaired && silence.length > 0 ? [UNKNOWN_VERSION] : versionNotes(spec, live, restarting);
+  const notes = isRepaired && silence.length > 0 ? [unknownVersion()] : versionNotes(spec, live, restarting);
   return { steps: before, notes, after: { isPrepared: restarts(plan) }, result };
 }
 

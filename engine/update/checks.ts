@@ -1,4 +1,4 @@
-import type { EtcdSpec } from "../../config";
+import { type EtcdSpec, keyName } from "../../config";
 import type { Check, Part, Planning } from "../action";
 import { assertAuthentication, lowerQuotaProblems } from "../checks";
 import { type KubeObservation, type Observation, refuse } from "../cluster";
@@ -92,7 +92,7 @@ async function mentionKeptAuthentication({ cluster, previous }: Planning): Promi
   if (!previous?.auth?.enabled || cluster.spec.auth?.enabled !== undefined) return {};
   return {
     warnings: [
-      "authentication stays on, although the config no longer asks for it. To turn it off, keep `etcd:auth.secretName` and set `etcd:auth.enabled: false`",
+      `authentication stays on, although the config no longer asks for it. To turn it off, keep \`${keyName("auth.secretName")}\` and set \`${keyName("auth.enabled")}: false\``,
     ],
   };
 }

@@ -20,7 +20,7 @@ import {
   isForming,
   keptOldCa,
   memberTroubles,
-  PAUSE_IS_SET,
+  pauseIsSet,
   previousCertificateWarnings,
   readPresence,
   rescueStranded,
@@ -108,7 +108,7 @@ const updateMembers: Action<HostsWork, Result> = {
     if (presence.start === "continue") await planning.check(mentionOutage);
     const hasComparedCas = !ended && planning.did(handOverLeaves);
     return {
-      warnings: cluster.spec.tls?.pauseCAChange && !hasComparedCas ? [PAUSE_IS_SET] : [],
+      warnings: cluster.spec.tls?.pauseCAChange && !hasComparedCas ? [pauseIsSet()] : [],
       result: { operation, drift },
     };
   },

@@ -4,6 +4,7 @@ import {
   certificateSource,
   classify,
   type EtcdSpec,
+  keyName,
   leafPath,
   ownCertificates,
   qualifiedClientName,
@@ -22,9 +23,6 @@ import { userCauses } from "./narrowing/users";
 
 /** The final trust bundle; undefined if a preview cannot know it. */
 export type ComingTrust = Trust | undefined;
-
-const PLAINTEXT = "`etcd:tls.client.alsoPlaintext: true`";
-const PAUSE = "`etcd:tls.pauseCAChange: true`";
 
 interface Found {
   causes: Cause[];
@@ -104,7 +102,7 @@ function schemeCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
         kind: "scheme",
         change: "members stop serving TLS",
         victims: "clients that use https:// or mount the certificates",
-        fix: `keep etcd:tls, with ${PLAINTEXT}, until they have moved to http://`,
+        fix: `keep ${keyName("tls")}, with \`${keyName("tls.client.alsoPlaintext")}: true\`, until they have moved to http://`,
         hits: usesTls,
       },
     ];
@@ -113,7 +111,7 @@ function schemeCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
       kind: "scheme",
       change: "members stop serving plaintext",
       victims: "clients that use http://",
-      fix: `set ${PLAINTEXT} until they have moved to https://`,
+      fix: `set \`${keyName("tls.client.alsoPlaintext")}: true\` until they have moved to https://`,
       hits: usesPlaintext,
     },
   ];
@@ -132,7 +130,9 @@ async function caCauses(planning: Planning, trust: ComingTrust): Promise<Cause[]
     {
       ...newCa(planning),
       change: "this update completes the CA rotation",
-      ...(previous?.tls?.pauseCAChange && { fix: `restart them before you remove ${PAUSE}` }),
+      ...(previous?.tls?.pauseCAChange && {
+        fix: `restart them before you remove \`${keyName("tls.pauseCAChange")}: true\``,
+      }),
       victims: "clients that have not loaded both CAs and their new certificate",
       hits: async (client) =>
         keepsOldFiles(client) && !(isOnKubernetes(cluster) && (await startedWithNewFiles(cluster, client))),
@@ -155,7 +155,7 @@ function unknownCa(planning: Planning): Cause {
 }
 
 function newCa({ previous, request: { spec } }: Planning): Cause {
-  const fix = `set ${PAUSE} until they have loaded the new files`;
+  const fix = `set \`${keyName("tls.pauseCAChange")}: true\` until they have loaded the new files`;
   // If the certificate source changes, a restart is not enough: the pods must mount different Secrets.
   const canRestart = !spec.tls!.secrets && !changesSource(previous, spec);
   return {
@@ -163,7 +163,7 @@ function newCa({ previous, request: { spec } }: Planning): Cause {
     change: "the CA changes",
     victims: "clients that neither restart nor reload their certificates",
     fix,
-    fixForPods: canRestart ? `list the workloads in \`etcd:tls.clients[].restart\`, or ${fix}` : undefined,
+    fixForPods: canRestart ? `list the workloads in \`${keyName("tls.clients")}[].restart\`, or ${fix}` : undefined,
     hits: keepsOldFiles,
   };
 }
@@ -178,7 +178,10 @@ function droppedCas({ cluster, previous }: Planning, bundle: Trust | undefined, 
   );
   if (gone.length === 0) return [];
   const wasListed = Boolean(previous?.tls?.trustedCAs?.length) && !classify(previous, cluster.spec).issuerChanged;
-  const keep = wasListed && isOnKubernetes(cluster) ? "keep the CA in `etcd:tls.trustedCAs`" : `set ${PAUSE}`;
+  const keep =
+    wasListed && isOnKubernetes(cluster)
+      ? `keep the CA in \`${keyName("tls.trustedCAs")}\``
+      : `set \`${keyName("tls.pauseCAChange")}: true\``;
   const cas = describeOldCas(gone, { pem, coming });
   return [
     {
@@ -199,7 +202,7 @@ function authCauses({ liveTls, lastTls }: Observation, { tls }: EtcdSpec): Cause
       kind: "auth",
       change: "members start requiring a client certificate",
       victims: "clients without a certificate",
-      fix: "keep `etcd:tls.client.auth: none` until they have one",
+      fix: `keep \`${keyName("tls.client.auth")}: none\` until they have one`,
       hits: lacksOurCertificate,
       isUncertain: true,
     },
@@ -214,7 +217,7 @@ function commonNameCauses({ liveTls, cluster }: Observation, { tls }: EtcdSpec):
     after === "required"
       ? ["members start using the common name as the user", "HTTP gateway clients that have a common name"]
       : ["members stop using the common name as the user", "clients without a password"];
-  const fix = `keep \`etcd:tls.client.auth: ${before}\``;
+  const fix = `keep \`${keyName("tls.client.auth")}: ${before}\``;
   return [{ kind: "auth", change, victims, fix, hits: lacksOurCertificate, isUncertain: true }];
 }
 
@@ -234,14 +237,14 @@ function nameCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
     !tls!.secrets &&
     !keepsUp &&
     leaves.some(({ alias }) => alias === "client" || alias === "metrics-exporter");
-  const fix = "add the names of their certificates to `etcd:tls.client.allowedNames`";
+  const fix = `add the names of their certificates to \`${keyName("tls.client.allowedNames")}\``;
   return [
     {
       kind: "names",
       change: isNew ? "members start checking client names" : `members stop admitting ${gone.join(", ")}`,
       victims: "clients whose certificate has no allowed name",
       fix,
-      fixForPods: tls!.secrets ? undefined : `${fix}, or first give them certificates of \`etcd:tls.clients\``,
+      fixForPods: tls!.secrets ? undefined : `${fix}, or first give them certificates of \`${keyName("tls.clients")}\``,
       hits: async (client) =>
         (await lacksOurCertificate(client)) ||
         lacksName(client) ||
@@ -258,14 +261,16 @@ function secretCauses(previous: EtcdSpec | undefined, spec: EtcdSpec): Cause[] {
     // The pause gives pods time to move to the new source's Secrets.
     const moves = later !== undefined && changesSource(previous, spec);
     if (kept.includes(secretName) || (moves && spec.tls?.pauseCAChange)) return [];
-    const entry = `etcd:${leafPath(alias)}`;
+    const entry = keyName(leafPath(alias));
     const keep = later ? `set \`${entry}.secretName: ${secretName}\`` : `keep \`${entry}\``;
     return [
       {
         kind: `secret/${secretName}`,
         change: `Secret ${secretName} is deleted`,
         victims: `pods that need Secret ${secretName} at their next start`,
-        fix: moves ? `set ${PAUSE} and move them to Secret ${later}` : `${keep} as long as they use it`,
+        fix: moves
+          ? `set \`${keyName("tls.pauseCAChange")}: true\` and move them to Secret ${later}`
+          : `${keep} as long as they use it`,
         hits: ({ orphans }) => orphans.some((each) => each.secretName === secretName),
         isOnlyForPods: true,
       },

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { classify, type EtcdSpec } from "../../config";
+import { classify, type EtcdSpec, keyName } from "../../config";
 import type { Action, Planned, State } from "../action";
 import { checkOwnership, checkReplacement } from "../checks";
 import { Cluster, isMigrated, refuse } from "../cluster";
@@ -105,7 +105,7 @@ function unplannedWarnings(previous: EtcdSpec | undefined, spec: EtcdSpec): stri
     .filter(([key, value]) => value !== undefined && !isDeepStrictEqual(value, before[key]))
     .map(
       ([key]) =>
-        `etcd:${key} can replace members or their data, and a read-only account cannot plan its steps. Preview it with the account that runs the update`,
+        `${keyName(key)} can replace members or their data, and a read-only account cannot plan its steps. Preview it with the account that runs the update`,
     );
 }
 

@@ -3,6 +3,7 @@ import {
   bundleCopyName,
   type EtcdSpec,
   heldSecretName,
+  keyName,
   ledgerName,
   METADATA_FIELDS,
   mergedMetadata,
@@ -28,7 +29,7 @@ export async function relabelKeptObjects({ cluster, previous }: Running): Promis
     const patch = patchFor(object, spec, previous);
     if (patch) await cluster.ports.kube.patchMetadata(object, patch);
   };
-  await cluster.retry("etcd:commonMetadata to be written", async () => {
+  await cluster.retry(`${keyName("commonMetadata")} to be written`, async () => {
     await Promise.all((await keptObjects(cluster, previous)).map(relabel));
     const lease = await cluster.platform.lock.read(spec);
     const patch = lease && patchFor(lease, spec, previous);

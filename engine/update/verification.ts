@@ -1,4 +1,4 @@
-import { certificateOf, endpointsOf, memberHost, memberName, peerUrl, withoutPeerService } from "../../config";
+import { certificateOf, endpointsOf, keyName, memberHost, memberName, peerUrl, withoutPeerService } from "../../config";
 import { finalStage, peerScheme, TEMPLATE_HASH } from "../../manifests";
 import { explainFailure } from "../checks";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, type KubeCluster, ordinalOf, readBundle } from "../cluster";
@@ -101,7 +101,9 @@ export async function inspectMembership(cluster: Cluster, knocks = true): Promis
   }
   const left = verdict.members.filter((member) => (ordinalOf(spec, member) ?? 0) >= spec.replicas);
   reasons.push(
-    ...left.map(({ name, id }) => `${name || id}: is in the member list, but etcd:replicas is ${spec.replicas}`),
+    ...left.map(
+      ({ name, id }) => `${name || id}: is in the member list, but ${keyName("replicas")} is ${spec.replicas}`,
+    ),
   );
   const access = knocks ? await Promise.all(pods.map((pod) => checkAccess(cluster, pod))) : [];
   reasons.push(...access.flat());

@@ -1,4 +1,4 @@
-import { classify, type EtcdSpec, type OperationKind } from "../../config";
+import { classify, type EtcdSpec, keyName, type OperationKind, terms } from "../../config";
 import { stageOf } from "../../manifests";
 import { type Action, hasTlsMembers, type KubeAction, lookAt, type Part, type UpdateRequest } from "../action";
 import {
@@ -140,7 +140,7 @@ function losesUnknownTls(observation: Observation, spec: EtcdSpec, previous: Etc
 }
 
 function unknownTls({ namespace, name }: EtcdSpec): string {
-  return `the members of ${namespace}/${name} run TLS, which neither this config nor the stack's state has: the update removes it. If config or state are older than the cluster, set etcd:tls as in the running cluster`;
+  return `the members of ${namespace}/${name} run TLS, which neither this config nor ${terms().state} has: the update removes it. If config or state are older than the cluster, set ${keyName("tls")} as in the running cluster`;
 }
 
 /**

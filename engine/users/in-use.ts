@@ -1,4 +1,4 @@
-import { type CodedProblem, certificateOf, codedProblem, type EtcdSpec, leafPath } from "../../config";
+import { type CodedProblem, certificateOf, codedProblem, type EtcdSpec, keyName, leafPath } from "../../config";
 import { type Application, readApplications, readLoaded, whyNotRolling } from "../applications";
 import { type KubeCluster, readBundle } from "../cluster";
 import { userNamesOf } from "./names";
@@ -37,7 +37,7 @@ export async function stillUsedProblems(
       `${leafPath(alias)}.restart`,
       ref,
       `has pods that keep signing in as ${user}, because ${why}, and the update deletes that user`,
-      `Keep ${user} in etcd:auth.users until every pod has started with the new certificate`,
+      `Keep ${user} in ${keyName("auth.users")} until every pod has started with the new certificate`,
     );
   });
 }

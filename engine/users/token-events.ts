@@ -1,3 +1,4 @@
+import { keyName } from "../../config";
 import { effectOf, type PlanStep } from "../plan";
 import type { Signing } from "./token-signing";
 
@@ -29,7 +30,7 @@ export function tokenEventOf(step: PlanStep, signing: Signing): TokenEvent | und
   }
   const cause = signing === "jwt" ? undefined : memberChange(step);
   if (!cause) return undefined;
-  return { cause: signing === "changing" ? "the change of etcd:auth.jwt or its key" : cause };
+  return { cause: signing === "changing" ? `the change of ${keyName("auth.jwt")} or its key` : cause };
 }
 
 function memberChange(step: PlanStep): string | undefined {

@@ -1,4 +1,11 @@
-import { admittedNames, type CertificateSpec, canonicalIp, type EtcdSpec, type RuleAndFix } from "../../config";
+import {
+  admittedNames,
+  type CertificateSpec,
+  canonicalIp,
+  type EtcdSpec,
+  keyName,
+  type RuleAndFix,
+} from "../../config";
 import { certificatesOf } from "./certificate";
 
 /** Why members would reject an externally issued client certificate because of its names. Undefined if they accept it. */
@@ -16,7 +23,7 @@ export function unadmitted(
     canonicalIp(name) ? leaf.checkIP(name) : leaf.checkHost(name, { subject: "never", partialWildcards: false });
   if (admittedNames(spec, listed).some(has)) return undefined;
   return {
-    rule: "has none of the names in etcd:tls.client.allowedNames, so members would refuse it",
+    rule: `has none of the names in ${keyName("tls.client.allowedNames")}, so members would refuse it`,
     fix: "Add one of its DNS names or IP addresses to that list, or issue it with one from the list",
   };
 }

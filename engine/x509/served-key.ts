@@ -1,4 +1,4 @@
-import { type CertificateSpec, type EtcdSpec, isServed, servableKeys } from "../../config";
+import { type CertificateSpec, type EtcdSpec, isServed, keyName, servableKeys } from "../../config";
 import { certificatesOf } from "./certificate";
 
 const ALGORITHMS: Record<string, string> = { rsa: "RSA", "rsa-pss": "RSA", ec: "ECDSA", ed25519: "Ed25519" };
@@ -19,5 +19,5 @@ export function unservableKey(
   const type = leaf.publicKey.asymmetricKeyType ?? "";
   const algorithm = ALGORITHMS[type] ?? type;
   if (keys.includes(algorithm)) return undefined;
-  return `has a key of ${algorithm}, but etcd:tls.cipherSuites fit only ${keys.join(" or ")} keys if extraArgs.tls-max-version is TLS1.2`;
+  return `has a key of ${algorithm}, but ${keyName("tls.cipherSuites")} fit only ${keys.join(" or ")} keys if extraArgs.tls-max-version is TLS1.2`;
 }

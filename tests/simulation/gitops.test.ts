@@ -1,6 +1,5 @@
 import "./world/quick";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
-import { reworded } from "../../commands/update/wording";
 import { parseSpec } from "../../config";
 import { readLock } from "../../construct/lock-file";
 import { renderLocked } from "../../construct/locked-cluster";
@@ -259,7 +258,7 @@ test("a CA rotation can be paused", async () => {
   const story = await running(own(1));
   await story.finish(own(2, { pauseCAChange: true }));
   await story.update(own(2, { pauseCAChange: true }), { isPreview: true });
-  expect(reworded(story.lines.join("\n"), "")).toContain("has loaded ca.crt of the ConfigMap in trustBundleName");
+  expect(story.lines.join("\n")).toContain("has loaded ca.crt of the ConfigMap in trustBundleName");
   expect([...story.kept.keys()]).toEqual(expect.arrayContaining(["Issuer db-issuer-ca-1", "Issuer db-issuer-ca-2"]));
   await story.finish(own(2));
   expect([...story.kept.keys()]).not.toContain("Issuer db-issuer-ca-1");

@@ -5,7 +5,6 @@ import { markerOf } from "../../state/machines";
 import { fromWire } from "../../state/wire";
 import { type CheckResult, failWithCode, isUnknown, type provider } from "../base";
 import { logged } from "../engine-log";
-import { prefixed } from "../key-prefix";
 import { EngineReport } from "../report";
 import { findDeletionCandidates } from "./deletion-candidates";
 import { type GuardedInputs, type GuardPorts, namesOf } from "./inputs";
@@ -89,7 +88,7 @@ async function emptyHosts({ news }: PendingDeletions, guardPorts: GuardPorts): P
 }
 
 function failuresOf(problems: CodedProblem[]): CheckResult["failures"] {
-  return problems.map((problem) => ({ property: "", reason: prefixed(failureText(new Refusal([problem]))) }));
+  return problems.map((problem) => ({ property: "", reason: failureText(new Refusal([problem])) }));
 }
 
 function parse(fields: object): GuardedInputs {

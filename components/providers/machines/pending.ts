@@ -1,4 +1,12 @@
-import { type CodedProblem, codedProblem, type HostSpec, hostChanges, isRestore, withoutToken } from "../../../config";
+import {
+  type CodedProblem,
+  codedProblem,
+  type HostSpec,
+  hostChanges,
+  isRestore,
+  keyName,
+  withoutToken,
+} from "../../../config";
 import { type Machine, partsOf } from "../../state/machines";
 import type { DeletionCandidates, Pending } from "./deletion-candidates";
 import { canSpareOne, type GuardedInputs, namesOf } from "./inputs";
@@ -35,8 +43,7 @@ export function emptyProblems(deletions: PendingDeletions, empty: string[], disc
   const acceptsDataLoss = discards || isRestore(olds.spec, news.spec) || lost.every(isGone);
   if (acceptsDataLoss || pending.length + dropped.length === 0) return [];
   const rule = `there is no data on ${lost.join(", ")}, and after this update Pulumi may delete resources that have it: ${listed([...pending.map(({ entry }) => entry), ...dropped])}`;
-  const fix =
-    "Give these hosts their previous machines again, and move one member per update. If a member has lost its data, name it in etcd:rollout.replace";
+  const fix = `Give these hosts their previous machines again, and move one member per update. If a member has lost its data, name it in ${keyName("rollout.replace")}`;
   return [codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, fix)];
 }
 
@@ -69,7 +76,7 @@ export function droppedWarning(deletions: PendingDeletions): string | undefined 
   const used = dropped.filter(({ hosts }) => hosts.some(stays));
   if (used.length === 0) return undefined;
   const when = stack === undefined ? "has left the program or is pending deletion" : "has left the program";
-  return `etcd:hosts: no longer depends on ${listed(used)}. If a machine ${when}, this update deletes it with its member's data. See ${WAY_OUT}`;
+  return `${keyName("hosts")}: no longer depends on ${listed(used)}. If a machine ${when}, this update deletes it with its member's data. See ${WAY_OUT}`;
 }
 
 /** The member that this update moves off its machine. A cluster's only member cannot be replaced. */
@@ -91,7 +98,7 @@ function pendingProblem(
   const canMove = names.length === 1 && canSpareOne(olds.spec) && all.every(({ staying }) => staying.length === 0);
   const next = canSpareOne(olds.spec) ? "move one member per update" : "add hosts until there are three";
   const fix = canMove
-    ? `Name ${names[0]} in etcd:rollout.replace, with a new value: the update then moves the member first`
+    ? `Name ${names[0]} in ${keyName("rollout.replace")}, with a new value: the update then moves the member first`
     : `First keep the previous machines: ${retainCommand(stack!)}. Then give the hosts these machines again (${places}; point a DNS name or a floating IP back to its machine), and ${next}`;
   return codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, fix);
 }

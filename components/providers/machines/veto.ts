@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { codedProblem, type EtcdSpec } from "../../../config";
+import { codedProblem, type EtcdSpec, keyName } from "../../../config";
 import { ANY_FAILURE, Cluster, expected, Refusal } from "../../../engine";
 import { type Machine, partsOf } from "../../state/machines";
 import { hostsIn, identitiesOf } from "./identities";
@@ -69,13 +69,12 @@ export class DeletionVeto {
       const other = isHost ? `the machine of ${released}` : "another machine";
       return {
         why: `this update replaces ${other}, too`,
-        fix: `Revert the change for every machine but that one, and name ${isHost ? released : "its member"} in etcd:rollout.replace, with a new value`,
+        fix: `Revert the change for every machine but that one, and name ${isHost ? released : "its member"} in ${keyName("rollout.replace")}, with a new value`,
       };
     }
     const why = await this.#unhealthy(last, first!);
     if (why === undefined) return undefined;
-    const fix =
-      "Revert the change for this machine until the other members are healthy. If one of them has a new machine, name it in etcd:rollout.replace, with a new value";
+    const fix = `Revert the change for this machine until the other members are healthy. If one of them has a new machine, name it in ${keyName("rollout.replace")}, with a new value`;
     return { why: `the other members are not all healthy (${why})`, fix };
   }
 

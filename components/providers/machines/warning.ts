@@ -1,3 +1,4 @@
+import { keyName } from "../../../config";
 import { partsOf } from "../../state/machines";
 import { canSpareOne, type GuardedInputs, namesOf } from "./inputs";
 
@@ -17,9 +18,9 @@ export function replacementWarning({ spec }: GuardedInputs, { machines = [] }: G
     ? "this update creates or replaces"
     : "the new addresses are not known, and this update may replace";
   const resources = affected.map(({ urn }) => partsOf(urn).name).join(", ");
-  const start = `etcd:hosts: ${cause} ${resources}. A new machine has no data, and Pulumi deletes the previous one`;
+  const start = `${keyName("hosts")}: ${cause} ${resources}. A new machine has no data, and Pulumi deletes the previous one`;
   if (all.length === 1 && canSpareOne(spec))
-    return `${start}. Name its member in etcd:rollout.replace, with a new value, so that it copies the data from the other members. See ${ROLL_OUT}`;
+    return `${start}. Name its member in ${keyName("rollout.replace")}, with a new value, so that it copies the data from the other members. See ${ROLL_OUT}`;
   const fix = canSpareOne(spec) ? "replace" : "add hosts until there are three, and then replace";
   return `${start}: THE CLUSTER'S DATA IS AT STAKE. If machines are replaced, do not run this update. Revert the change, and ${fix} one machine per update. See ${ROLL_OUT}`;
 }

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { HostsAccess, HostsSpec } from "../../../config";
+import { type HostsAccess, type HostsSpec, keyName } from "../../../config";
 import { type HostFile, SNAPSHOT_SECONDS, type Tool, trialFiles, trialPlace } from "../../../manifests";
 import type { HostTrial, ProgramExit, SnapshotsPort } from "../../ports";
 import { lastError, programExit } from "../exit-reason";
@@ -38,7 +38,7 @@ export class HostSnapshots implements SnapshotsPort {
     if (this.upload)
       return tools
         .map((tool) => this.local(tool))
-        .flatMap((file) => (existsSync(file) ? [] : `there is no ${file} next to etcd:binary.file`));
+        .flatMap((file) => (existsSync(file) ? [] : `there is no ${file} next to ${keyName("binary.file")}`));
     const found = this.hosts.map(async ({ name, ssh }) =>
       linesOf(await ssh.run(toolsScript(this.spec, tools))).map((path) => `${name} has no ${path}`),
     );

@@ -1,4 +1,4 @@
-import type { FailureCode } from "../../../config";
+import { type FailureCode, terms } from "../../../config";
 import { Failure, type FailureKind } from "../../ports";
 import { rejectionIn } from "./rejection";
 
@@ -37,20 +37,21 @@ export interface KubeErrorDetails {
 export const grant =
   "Grant this verb on this resource to the user of the kubeconfig context, as stacks/rbac.yaml of pulumi-etcd does, or use another context.";
 
-const advice: Record<KubeErrorReason, string> = {
-  Kubeconfig:
-    "Correct that. Or choose another kubeconfig: set KUBECONFIG, or kubernetes:kubeconfig and kubernetes:context of the stack.",
-  Login: "Log in again, for example by running kubectl with this context.",
-  Unreachable: "Check that the cluster runs and that kubeconfig and context name the right one.",
-  NotFound: "Check the name and the namespace, and that the CustomResourceDefinition is installed.",
-  Unauthorized:
-    "The API server does not know the user of the kubeconfig context, or its token has expired: log in again, or renew the token.",
-  Forbidden: grant,
-  Conflict: "Another client changed the object at the same time: run the update again.",
-  Invalid: "The API server does not accept this object: change the field that the message names.",
-  Timeout: "The API server took too long: check its load and health, then run the update again.",
-  Other: "Check the API server's events and logs, then run the update again.",
-};
+function adviceByReason(): Record<KubeErrorReason, string> {
+  return {
+    Kubeconfig: `Correct that. Or choose another kubeconfig: set ${terms().context}.`,
+    Login: "Log in again, for example by running kubectl with this context.",
+    Unreachable: "Check that the cluster runs and that kubeconfig and context name the right one.",
+    NotFound: "Check the name and the namespace, and that the CustomResourceDefinition is installed.",
+    Unauthorized:
+      "The API server does not know the user of the kubeconfig context, or its token has expired: log in again, or renew the token.",
+    Forbidden: grant,
+    Conflict: "Another client changed the object at the same time: run the update again.",
+    Invalid: "The API server does not accept this object: change the field that the message names.",
+    Timeout: "The API server took too long: check its load and health, then run the update again.",
+    Other: "Check the API server's events and logs, then run the update again.",
+  };
+}
 
 const UNAVAILABLE = "Check the API server and any load balancer or proxy in front of it, then try again.";
 
@@ -60,7 +61,7 @@ const NOT_ADMITTED = "The cause is an admission rule or a quota, not a missing p
 function adviceFor({ reason, status, detail }: KubeErrorDetails): string {
   if (status === 502 || status === 503) return UNAVAILABLE;
   const isAdmission = /is forbidden: |denied the request/.test(detail) && !/cannot \w+ (resource|path)/.test(detail);
-  return reason === "Forbidden" && isAdmission ? NOT_ADMITTED : advice[reason];
+  return reason === "Forbidden" && isAdmission ? NOT_ADMITTED : adviceByReason()[reason];
 }
 
 /**

@@ -1,4 +1,4 @@
-import { type CodedProblem, codedProblem, type EtcdSpec, minorOf } from "../../../config";
+import { type CodedProblem, codedProblem, type EtcdSpec, keyName, minorOf } from "../../../config";
 import { finalStage, openBootstrap } from "../../../manifests";
 import { volumePermissionsProblems } from "../../checks";
 import { hasOutdatedClaimMetadata, type KubeCluster, refuse, templateStorage } from "../../cluster";
@@ -97,7 +97,7 @@ function unprovenProblem(
   ];
   const rule = `this change needs new volumes. The cluster has never been seen running, but nothing proves that PersistentVolumeClaim ${claims.join(", ")} never held a write`;
   const otherwise = volumes.every(({ claim }) => isForeign(claim, { namespace, name }))
-    ? "This cluster did not create them. To keep them, choose another etcd:name, which gives the members different PVCs"
+    ? `This cluster did not create them. To keep them, choose another ${keyName("name")}, which gives the members different PVCs`
     : "Otherwise first start the members with their previous addresses, count, volumes and etcd version";
   const fix = `If you need nothing on them, run ${commands.join(", ")}, and then the update again. ${otherwise}`;
   return codedProblem("ETCD_OLD_VOLUMES_FOUND", key, undefined, rule, fix);

@@ -1,4 +1,4 @@
-import { type EtcdSpec, memberName } from "../../../config";
+import { type EtcdSpec, keyName, memberName } from "../../../config";
 import type { Part } from "../../action";
 import type { KubeCluster } from "../../cluster";
 import {
@@ -26,7 +26,7 @@ export async function foreignClaimsWarning(cluster: KubeCluster): Promise<string
   const claims = (await readClaims(cluster).catch(tolerate("forbidden"))) ?? [];
   const names = namesOf(claims.filter(({ claim }) => isForeign(claim, cluster.spec)));
   if (names.length === 0) return undefined;
-  return `the members would write to PersistentVolumeClaim ${names.join(", ")}, which this cluster did not create. It will not serve data that another installation has left there. To migrate that data, start the previous etcd again, choose another etcd:name, and set etcd:migrate (docs/migrate.md). If you created the PVCs for this cluster, there is nothing to do`;
+  return `the members would write to PersistentVolumeClaim ${names.join(", ")}, which this cluster did not create. It will not serve data that another installation has left there. To migrate that data, start the previous etcd again, choose another ${keyName("name")}, and set ${keyName("migrate")} (docs/migrate.md). If you created the PVCs for this cluster, there is nothing to do`;
 }
 
 /**
@@ -49,7 +49,7 @@ export async function leftoverVolumeNotes(
     warnings: about(
       misplaced,
       (named) =>
-        `the members will wait for ${named} to get a volume whose StorageClass differs from etcd:storage.class. If a failed install left these PVCs, first run ${deletion(spec, misplaced)}`,
+        `the members will wait for ${named} to get a volume whose StorageClass differs from ${keyName("storage.class")}. If a failed install left these PVCs, first run ${deletion(spec, misplaced)}`,
     ),
     notes: about(
       others,
@@ -69,7 +69,7 @@ export async function leftVolumeAdvice(cluster: KubeCluster): Promise<string[]> 
   if (left.length === 0) return [];
   const pods = left.map(({ ordinal }) => memberName(spec, ordinal));
   const origin = left.some(({ claim }) => isForeign(claim, spec))
-    ? "Somebody else created the PVCs, and may have data on them. To keep them, choose another etcd:name"
+    ? `Somebody else created the PVCs, and may have data on them. To keep them, choose another ${keyName("name")}`
     : "The PVCs are older than this cluster, and may be left over from an install with other settings";
   return [
     `${origin}. If you need nothing on them, run \`kubectl -n ${spec.namespace} delete pvc ${namesOf(left).join(" ")} --wait=false && kubectl -n ${spec.namespace} delete pod ${pods.join(" ")}\``,

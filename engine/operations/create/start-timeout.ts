@@ -1,4 +1,4 @@
-import { describeProblem, memberHost, PEER_PORT } from "../../../config";
+import { describeProblem, keyName, memberHost, PEER_PORT, terms } from "../../../config";
 import { deniedConnections } from "../../checks";
 import { DeadlineError, eventsOf, type KubeCluster } from "../../cluster";
 import { isUnbound, type MemberClaim, missingClass, namesOf, readClaims } from "../../data";
@@ -30,14 +30,14 @@ async function causeOf(cluster: KubeCluster, timeout: string): Promise<string | 
     (failing.length > 0 && new CannotStart(cluster, failing).message) ||
     (pods.every(({ running, ready }) => running && !ready) && (await withoutPeers(cluster, pods)));
   return cause
-    ? `${cause}\nThen run pulumi up again. If the cause is temporary, raise etcd:rollout.stepTimeout to wait it out`
+    ? `${cause}\nThen run ${terms().update} again. If the cause is temporary, raise ${keyName("rollout.stepTimeout")} to wait it out`
     : undefined;
 }
 
 function withoutPods({ spec: { workload } }: KubeCluster): string {
   return workload.kind === "PetSet"
-    ? "Unless Kubernetes refuses the pods, start KubeDB's PetSet controller, or set etcd:workload to StatefulSet"
-    : "Correct etcd:pod or etcd:resources, or whatever refuses the pods";
+    ? `Unless Kubernetes refuses the pods, start KubeDB's PetSet controller, or set ${keyName("workload")} to StatefulSet`
+    : `Correct ${keyName("pod")} or ${keyName("resources")}, or whatever refuses the pods`;
 }
 
 async function withoutVolumes(cluster: KubeCluster, volumes: MemberClaim[]): Promise<string> {
@@ -48,7 +48,7 @@ async function withoutVolumes(cluster: KubeCluster, volumes: MemberClaim[]): Pro
   const events = (await eventsOf(cluster, volumes[0]!.claim.metadata.uid).catch(tolerate("forbidden"))) ?? [];
   const last = events.find(({ type }) => type === "Warning") ?? events[0];
   const why = last ? ` (${last.reason}: ${String(last.message).replace(/\s+/g, " ")})` : "";
-  return `${opening}${why}\nCorrect etcd:storage.class or etcd:storage.size, or start the provisioner of the StorageClass`;
+  return `${opening}${why}\nCorrect ${keyName("storage.class")} or ${keyName("storage.size")}, or start the provisioner of the StorageClass`;
 }
 
 async function withoutPeers(cluster: KubeCluster, pods: LivePod[]): Promise<string | undefined> {
@@ -61,7 +61,7 @@ async function withoutPeers(cluster: KubeCluster, pods: LivePod[]): Promise<stri
   const members = pods.map(({ name }) => name);
   return [
     `${members.join(", ")} are running, but cannot reach each other at DNS names such as ${memberHost(spec, 0)}`,
-    `Set etcd:clusterDomain to the Kubernetes cluster domain, usually cluster.local. If it is right, check DNS${spec.tls ? ", the peer certificate" : ""} and what filters port ${PEER_PORT}; \`kubectl -n ${spec.namespace} logs ${members[0]} -c etcd\` shows what etcd sees`,
+    `Set ${keyName("clusterDomain")} to the Kubernetes cluster domain, usually cluster.local. If it is right, check DNS${spec.tls ? ", the peer certificate" : ""} and what filters port ${PEER_PORT}; \`kubectl -n ${spec.namespace} logs ${members[0]} -c etcd\` shows what etcd sees`,
     ...(await leftVolumeAdvice(cluster)),
   ].join("\n");
 }

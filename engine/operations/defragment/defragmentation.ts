@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { keyName } from "../../../config";
 import {
   bytes,
   CALL_DEADLINE_MS,
@@ -191,7 +192,7 @@ export class Defragmentation {
     if (full) {
       throw new FatalError(
         "ETCD_DATABASE_FULL",
-        `${full.name}: its database needs ${bytes(full.sizeInUse)} even after a defragmentation, and the quota is ${bytes(full.quota!)}, so the NOSPACE alarm stays. Delete keys and set etcd:maintenance.defragment to another value, or raise etcd:settings.quota`,
+        `${full.name}: its database needs ${bytes(full.sizeInUse)} even after a defragmentation, and the quota is ${bytes(full.quota!)}, so the NOSPACE alarm stays. Delete keys and set ${keyName("maintenance.defragment")} to another value, or raise ${keyName("settings.quota")}`,
       );
     }
     await this.cluster.askAny(pods, (address) => etcd.disarm(address, NO_SPACE, CALL_DEADLINE_MS));

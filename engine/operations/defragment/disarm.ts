@@ -1,4 +1,4 @@
-import { codedProblem, memberName, quotaOf } from "../../../config";
+import { codedProblem, keyName, memberName, quotaOf } from "../../../config";
 import { type Operation, type Planning, wantedCluster } from "../../action";
 import { bytes } from "../../cluster";
 import { NO_SPACE } from "../../members";
@@ -23,7 +23,7 @@ export const disarm: Operation<true> = {
     const full = (await readStorage(cluster, pods)).find(({ size }) => size >= quotaOf(spec));
     if (!full) return [];
     const rule = `does not clear the ${NO_SPACE} alarm, because the database of ${full.name} has ${bytes(full.size)}`;
-    const fix = "Raise it further, or also set etcd:maintenance.defragment to a new value";
+    const fix = `Raise it further, or also set ${keyName("maintenance.defragment")} to a new value`;
     return [codedProblem("ETCD_DATABASE_FULL", "settings.quota", spec.settings?.quota, rule, fix)];
   },
 

@@ -1,3 +1,4 @@
+import { keyName } from "../../../config";
 import { type Cluster, FatalError } from "../../cluster";
 import type { LivePod, MemberStorage } from "../../ports";
 import { shortageOf, skips } from "../../scheduling";
@@ -19,7 +20,7 @@ export async function whyNoDiskSpace(
 ): Promise<string | undefined> {
   const shortage = skips(cluster.spec, "diskSpace") ? undefined : await shortageOf(cluster, pod, storage, grownTo);
   if (!shortage) return undefined;
-  const skip = ". If the volume is larger than its PVC says, add `diskSpace` to etcd:rollout.skipChecks";
+  const skip = `. If the volume is larger than its PVC says, add \`diskSpace\` to ${keyName("rollout.skipChecks")}`;
   return `${shortage.text}. To defragment it, ${shortage.fix}${cluster.spec.hosts ? "" : skip}`;
 }
 
@@ -32,7 +33,7 @@ export async function assertFreeSpace(cluster: Cluster, pod: LivePod, storage: M
 export function diskFull({ spec: { hosts } }: Cluster, member: string): FatalError {
   const fix = hosts
     ? `Delete ${hosts.dataDir}/member/snap/db.tmp.* on that host now, and free more space`
-    : "Raise etcd:storage.size now";
+    : `Raise ${keyName("storage.size")} now`;
   return new FatalError(
     "ETCD_VOLUME_UNAVAILABLE",
     `${member} ran out of disk space during defragmentation. It has its data, but the partial copy fills its disk. ${fix} (docs/production.md#disk-space)`,

@@ -1,3 +1,4 @@
+import { keyName } from "../../../config";
 import { bytes, type Cluster, FatalError, hasKubernetes, type Observation } from "../../cluster";
 import { livenessOf, probesLeader } from "../../data";
 import { readStorage } from "./storage";
@@ -16,7 +17,7 @@ export async function probeWarnings(observation: Observation): Promise<string[]>
   const largest = Math.max(0, ...(await readStorage(cluster, pods)).map(({ sizeInUse }) => sizeInUse));
   if (largest < LARGE) return [];
   return [
-    `the liveness probe kills a member whose defragmentation takes more than 2 minutes, as ${bytes(largest)} can on a slow disk. To prevent that, set etcd:pod.liveness: process in a separate update first`,
+    `the liveness probe kills a member whose defragmentation takes more than 2 minutes, as ${bytes(largest)} can on a slow disk. To prevent that, set ${keyName("pod.liveness")}: process in a separate update first`,
   ];
 }
 
@@ -30,6 +31,6 @@ export async function failIfKilledByProbe(cluster: Cluster, member: string, elap
   if (!workload || !probesLeader(workload)) return;
   throw new FatalError(
     "ETCD_MEMBER_NOT_READY",
-    `${member} did not finish its defragmentation, and with etcd:pod.liveness: leader, Kubernetes restarts a member after 2 minutes of that. It answers again, and has its data. Remove etcd:maintenance, and set etcd:settings.defragmentAtStart: members then defragment when they restart, before that probe begins`,
+    `${member} did not finish its defragmentation, and with ${keyName("pod.liveness")}: leader, Kubernetes restarts a member after 2 minutes of that. It answers again, and has its data. Remove ${keyName("maintenance")}, and set ${keyName("settings.defragmentAtStart")}: members then defragment when they restart, before that probe begins`,
   );
 }

@@ -1,3 +1,4 @@
+import { keyName } from "../../../config";
 import { bytes, type Cluster } from "../../cluster";
 import { type LivePod, type MemberStorage, tolerate } from "../../ports";
 
@@ -8,8 +9,6 @@ const MUCH_FREE = 100 * MIB;
 
 /** A database counts as nearly full from this fraction of its quota. */
 const NEARLY_FULL = 0.8;
-
-const DEFRAGMENT = "set etcd:maintenance.defragment to a new value";
 
 export type NamedStorage = MemberStorage & { name: string };
 
@@ -33,7 +32,7 @@ export function storageNotes(members: NamedStorage[]): string[] {
   if (full) {
     const { name, size, sizeInUse, quota } = full;
     return [
-      `${name}: the database uses ${bytes(size)} of its quota of ${bytes(quota!)}, and needs ${bytes(sizeInUse)} of that. At the quota, etcd accepts no more writes. To free space, ${DEFRAGMENT}; or set a larger etcd:settings.quota`,
+      `${name}: the database uses ${bytes(size)} of its quota of ${bytes(quota!)}, and needs ${bytes(sizeInUse)} of that. At the quota, etcd accepts no more writes. To free space, set ${keyName("maintenance.defragment")} to a new value; or set a larger ${keyName("settings.quota")}`,
     ];
   }
   const free = ({ size, sizeInUse }: MemberStorage) => size - sizeInUse;
@@ -42,6 +41,6 @@ export function storageNotes(members: NamedStorage[]): string[] {
     .sort((a, b) => free(b) - free(a));
   if (!loose) return [];
   return [
-    `${loose.name}: ${bytes(free(loose))} of the ${bytes(loose.size)} of its database are free. To return them to the volume, ${DEFRAGMENT}`,
+    `${loose.name}: ${bytes(free(loose))} of the ${bytes(loose.size)} of its database are free. To return them to the volume, set ${keyName("maintenance.defragment")} to a new value`,
   ];
 }

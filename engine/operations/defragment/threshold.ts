@@ -1,4 +1,4 @@
-import { type EtcdSpec, quantityValue } from "../../../config";
+import { type EtcdSpec, keyName, quantityValue } from "../../../config";
 import { bytes, FULL, type Observation } from "../../cluster";
 import { NO_SPACE } from "../../members";
 import { tolerate } from "../../ports";
@@ -65,7 +65,7 @@ async function shortageWarning(
     storage,
     spec.storage.size,
   );
-  return why && `etcd:maintenance.defragmentAbove skips ${storage.name}: ${why}`;
+  return why && `${keyName("maintenance.defragmentAbove")} skips ${storage.name}: ${why}`;
 }
 
 function fits(size: number, { quota = Number.POSITIVE_INFINITY }: NamedStorage): boolean {
@@ -75,6 +75,6 @@ function fits(size: number, { quota = Number.POSITIVE_INFINITY }: NamedStorage):
 function reasons(members: NamedStorage[], percent: number): string[] {
   const free = members.map(({ name, size, sizeInUse }) => `${name} ${bytes(size - sizeInUse)} of ${bytes(size)}`);
   return free.length > 0
-    ? [`more than ${percent} % is free (etcd:maintenance.defragmentAbove): ${free.join(", ")}`]
+    ? [`more than ${percent} % is free (${keyName("maintenance.defragmentAbove")}): ${free.join(", ")}`]
     : [];
 }

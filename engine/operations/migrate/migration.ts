@@ -3,6 +3,7 @@ import {
   describeProblem,
   type EtcdSpec,
   isNewerMinor,
+  keyName,
   minorOf,
   OLDEST_VERSION,
 } from "../../../config";
@@ -90,7 +91,7 @@ async function hasCredentials(cluster: KubeCluster): Promise<boolean> {
 /** Members without TLS answer any client, so they can be detected without a certificate. */
 async function plaintextProblems(cluster: KubeCluster, pod: LivePod): Promise<CodedProblem[]> {
   const answer = await cluster.status({ ...pod, annotations: {} }).catch(tolerate("no-answer"));
-  return answer ? [refusal(cluster.spec, "its members have no TLS", WITHOUT_TLS)] : [];
+  return answer ? [refusal(cluster.spec, "its members have no TLS", withoutTlsAdvice())] : [];
 }
 
 /** Assumes one member per pod. */
@@ -111,7 +112,7 @@ export function migrationNotes({ migrate }: EtcdSpec, removes: boolean): string[
       `clients that still use the members of StatefulSet ${statefulSet} fail from then on. Its PersistentVolumeClaims are kept`,
     ];
   return [
-    `the members of StatefulSet ${statefulSet} stay in the cluster: do not delete them before an update with etcd:migrate.removeOld has removed them`,
+    `the members of StatefulSet ${statefulSet} stay in the cluster: do not delete them before an update with ${keyName("migrate.removeOld")} has removed them`,
   ];
 }
 
@@ -119,7 +120,9 @@ const PATH = "etcd:migrate.statefulSet";
 /** How long an update waits for the old members to answer. */
 const ANSWER_DEADLINE_MS = 30_000;
 const IMPOSSIBLE = "This cannot be migrated: restore a snapshot of it into the new cluster instead (docs/backups.md)";
-const WITHOUT_TLS = "Leave etcd:tls out, and add it once they have left (etcd:migrate.removeOld)";
+function withoutTlsAdvice(): string {
+  return `Leave ${keyName("tls")} out, and add it once they have left (${keyName("migrate.removeOld")})`;
+}
 
 function refusal({ migrate }: EtcdSpec, rule: string, fix: string): CodedProblem {
   return { code: "ETCD_MIGRATION_BLOCKED", path: PATH, value: migrate!.statefulSet, rule, fix };
@@ -209,10 +212,10 @@ async function findJoinable(cluster: KubeCluster): Promise<Joinable> {
 
 function silence(spec: EtcdSpec, { message }: Error): CodedProblem {
   const isSecure = peerScheme(finalStage(spec)) === "https";
-  const how = isSecure ? "with the client certificate of etcd:tls" : "without TLS";
+  const how = isSecure ? `with the client certificate of ${keyName("tls")}` : "without TLS";
   const fix = isSecure
-    ? `Use the CA that has signed their certificates as the issuer of etcd:tls. If they have no TLS: ${WITHOUT_TLS}`
-    : "If they have TLS, set etcd:tls with the CA that has signed their certificates as the issuer";
+    ? `Use the CA that has signed their certificates as the issuer of ${keyName("tls")}. If they have no TLS: ${withoutTlsAdvice()}`
+    : `If they have TLS, set ${keyName("tls")} with the CA that has signed their certificates as the issuer`;
   return refusal(spec, `its members must answer on port 2379 ${how}: ${message}`, fix);
 }
 
@@ -258,7 +261,7 @@ function differences(spec: EtcdSpec, members: Member[], version: string): CodedP
       path: "etcd:tls",
       value: spec.tls ? "set" : "absent",
       rule: `the members of StatefulSet ${statefulSet} are still in the cluster, and are reached by ${other.peerUrls.join(", ")}: ${scheme === "https" ? "they have no TLS" : "they have TLS"} between members`,
-      fix: `${spec.tls ? "Leave etcd:tls out" : "Set etcd:tls"}, and change that once they have left (etcd:migrate.removeOld)`,
+      fix: `${spec.tls ? `Leave ${keyName("tls")} out` : `Set ${keyName("tls")}`}, and change that once they have left (${keyName("migrate.removeOld")})`,
     });
   if (minorOf(version) !== minorOf(spec.version))
     problems.push({
@@ -266,7 +269,7 @@ function differences(spec: EtcdSpec, members: Member[], version: string): CodedP
       path: "etcd:version",
       value: spec.version,
       rule: `the members of StatefulSet ${statefulSet} are still in the cluster, and run etcd ${version}: all members must have the same minor release`,
-      fix: `Set it to the newest ${minorOf(version)}, and change it once they have left (etcd:migrate.removeOld)`,
+      fix: `Set it to the newest ${minorOf(version)}, and change it once they have left (${keyName("migrate.removeOld")})`,
     });
   return problems;
 }
@@ -298,7 +301,11 @@ function stopped(spec: EtcdSpec): CodedProblem {
 /** `removeOld` would stop an etcd whose data has not been copied. */
 function unrelated(spec: EtcdSpec): CodedProblem {
   const rule = `its pods run, but are not in the cluster that is on the volumes of ${spec.name}`;
-  return refusal(spec, rule, "If they have left it, scale that StatefulSet to 0. Otherwise choose another etcd:name");
+  return refusal(
+    spec,
+    rule,
+    `If they have left it, scale that StatefulSet to 0. Otherwise choose another ${keyName("name")}`,
+  );
 }
 
 function forgotten(statefulSet: string, old: OldMember[]): CodedProblem {
@@ -307,7 +314,7 @@ function forgotten(statefulSet: string, old: OldMember[]): CodedProblem {
     code: "ETCD_MIGRATION_BLOCKED",
     path: "etcd:migrate",
     rule: `is absent, but the members of StatefulSet ${statefulSet} are still in the cluster: ${names.join(", ")}`,
-    fix: `Set etcd:migrate.statefulSet to ${statefulSet} again. To abort the migration, run pulumi destroy (docs/migrate.md). To complete it, set etcd:migrate.removeOld to true, and leave etcd:migrate out after that update`,
+    fix: `Set ${keyName("migrate.statefulSet")} to ${statefulSet} again. To abort the migration, run pulumi destroy (docs/migrate.md). To complete it, set ${keyName("migrate.removeOld")} to true, and leave ${keyName("migrate")} out after that update`,
   };
 }
 
@@ -315,6 +322,6 @@ function forgotten(statefulSet: string, old: OldMember[]): CodedProblem {
 export function leftForGoodNotes({ migrate }: EtcdSpec): string[] {
   if (!migrate || migrate.removeOld) return [];
   return [
-    `the members of StatefulSet ${migrate.statefulSet} have left the cluster, and cannot come back: do not start them. Remove etcd:migrate, or set etcd:migrate.removeOld again`,
+    `the members of StatefulSet ${migrate.statefulSet} have left the cluster, and cannot come back: do not start them. Remove ${keyName("migrate")}, or set ${keyName("migrate.removeOld")} again`,
   ];
 }

@@ -1,4 +1,4 @@
-import { chosenFlags, type EtcdSpec, quotaOf } from "../../../config";
+import { chosenFlags, type EtcdSpec, keyName, quotaOf } from "../../../config";
 import { bytes, type KubeCluster } from "../../cluster";
 import type { LiveWorkload } from "../../ports";
 import { oldFlag, secretAt } from "./old-flags";
@@ -55,7 +55,7 @@ async function quota(spec: EtcdSpec, flag: Flag): Promise<Lack | undefined> {
   if (!(theirs > quotaOf(spec))) return undefined;
   const isLimited = Number.isFinite(theirs);
   return {
-    note: `have ${isLimited ? `a quota of ${bytes(theirs)}` : "no quota"}, and the new ones ${bytes(quotaOf(spec))}: the smaller one applies to all. To keep theirs, set etcd:settings.quota`,
+    note: `have ${isLimited ? `a quota of ${bytes(theirs)}` : "no quota"}, and the new ones ${bytes(quotaOf(spec))}: the smaller one applies to all. To keep theirs, set ${keyName("settings.quota")}`,
     keys: isLimited ? { "settings.quota": quantity(theirs) } : {},
   };
 }
@@ -64,7 +64,7 @@ async function compaction(spec: EtcdSpec, flag: Flag): Promise<Lack | undefined>
   const [retention, mode = "periodic"] = [await flag("auto-compaction-retention"), await flag("auto-compaction-mode")];
   if (!compacts(retention) || compacts(chosenFlags(spec)["auto-compaction-retention"])) return undefined;
   return {
-    note: `compact their history (mode ${mode}, retention ${retention}), and the new ones do not: it grows without limit once a new member leads. To keep that, set etcd:settings.autoCompaction`,
+    note: `compact their history (mode ${mode}, retention ${retention}), and the new ones do not: it grows without limit once a new member leads. To keep that, set ${keyName("settings.autoCompaction")}`,
     keys: ifPlain({ "settings.autoCompaction.mode": mode, "settings.autoCompaction.retention": retention }),
   };
 }
@@ -97,7 +97,7 @@ async function tokens(spec: EtcdSpec, flag: Flag, old: LiveWorkload): Promise<La
   if (jwt && jwt.signMethod === signMethod) return undefined;
   const theirs = { secretName: source?.secretName, key: source?.key, signMethod, ttl };
   return {
-    warning: `issue JWT tokens that the new members do not accept: a client that knows endpoints of both fails. Set etcd:auth.jwt to their key and method, or give each client the endpoints of one side only`,
+    warning: `issue JWT tokens that the new members do not accept: a client that knows endpoints of both fails. Set ${keyName("auth.jwt")} to their key and method, or give each client the endpoints of one side only`,
     keys: ifPlain(Object.fromEntries(Object.entries(theirs).map(([key, value]) => [`auth.jwt.${key}`, value]))),
   };
 }

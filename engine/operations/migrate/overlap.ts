@@ -1,4 +1,4 @@
-import { type CodedProblem, type EtcdSpec, memberName } from "../../../config";
+import { type CodedProblem, type EtcdSpec, keyName, memberName } from "../../../config";
 import { type KubeObject, labels, memberSelector } from "../../../manifests";
 import { type KubeCluster, oldWorkload } from "../../cluster";
 import { tolerate } from "../../ports";
@@ -77,7 +77,7 @@ function tooWide(spec: EtcdSpec, objects: KubeObject[], oldPod: Labels): CodedPr
     rule: `${namesOf(objects)} of its pods would also select the new pods, under any name`,
     fix:
       isByConfig && (spec.pod?.labels || spec.commonMetadata?.labels)
-        ? `Leave the selected labels out of ${spec.commonMetadata?.labels ? "etcd:commonMetadata.labels, " : ""}etcd:pod.labels and etcd:jobs.labels until the old members have left`
+        ? `Leave the selected labels out of ${spec.commonMetadata?.labels ? `${keyName("commonMetadata.labels")}, ` : ""}${keyName("pod.labels")} and ${keyName("jobs.labels")} until the old members have left`
         : narrow,
   };
 }

@@ -1,4 +1,4 @@
-import { describeProblem, type EtcdSpec, memberName, problem } from "../../../config";
+import { describeProblem, type EtcdSpec, keyName, memberName, problem } from "../../../config";
 import {
   carryOutSteps,
   FatalError,
@@ -157,7 +157,7 @@ function abortMessage({ migrate }: EtcdSpec, old: Participant[]): string {
 }
 
 export function onlyCopy(spec: EtcdSpec): FatalError {
-  const fix = "Finish the migration (etcd:migrate.removeOld, pulumi up): then it is a cluster like any other";
+  const fix = `Finish the migration (${keyName("migrate.removeOld")}, pulumi up): then it is a cluster like any other`;
   return cannotLeave(spec, "the old members have left, so only the new ones have the data", fix);
 }
 

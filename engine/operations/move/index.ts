@@ -1,4 +1,4 @@
-import { type EtcdSpec, memberName, problem, withoutToken } from "../../../config";
+import { type EtcdSpec, keyName, memberName, problem, withoutToken } from "../../../config";
 import { type Check, type KubeOperation, kubeCheck, type Part, withNewVolumes } from "../../action";
 import { otherClassProblems } from "../../checks";
 import { type KubeObservation, namedOrdinal, type Replacement } from "../../cluster";
@@ -63,7 +63,7 @@ export const mentionSparedClaims: Check = kubeCheck(async (planning) => {
   if (spared.length === 0) return {};
   return {
     warnings: [
-      `the update keeps PersistentVolumeClaim ${namesOf(spared).join(", ")}, which this cluster did not create, although etcd:storage.class names another StorageClass. To move a member, and delete its PVC with all the data on it, name it in etcd:rollout.replace`,
+      `the update keeps PersistentVolumeClaim ${namesOf(spared).join(", ")}, which this cluster did not create, although ${keyName("storage.class")} names another StorageClass. To move a member, and delete its PVC with all the data on it, name it in ${keyName("rollout.replace")}`,
     ],
   };
 });

@@ -1,4 +1,4 @@
-import { describeProblem, PEER_PORT, peerServiceHost, peerServiceName, problem } from "../../../config";
+import { describeProblem, PEER_PORT, peerServiceHost, peerServiceName, problem, terms } from "../../../config";
 import type { Cluster } from "../../cluster";
 import type { Dial } from "../../members";
 import { tolerate } from "../../ports";
@@ -19,7 +19,7 @@ async function causeOf(cluster: Cluster, { from, to: { pod } }: Dial): Promise<[
   const { spec } = cluster;
   const [service, host] = [peerServiceName(spec, pod.ordinal), peerServiceHost(spec, pod.ordinal)];
   if (!(await cluster.get("v1", "Service", service)))
-    return [`Service ${service} does not exist`, "Run `pulumi up --refresh`, which creates it again"];
+    return [`Service ${service} does not exist`, `Run ${terms().reapply}, which creates it again`];
   const dial = `${from.pod.name} cannot dial ${pod.name} through Service ${service}`;
   const blocked = "a NetworkPolicy or firewall drops these connections, or DNS or kube-proxy does not know the Service";
   if (!spec.tls) return [`${dial}: ${blocked}`, `Let the members reach port ${PEER_PORT} of these Services`];

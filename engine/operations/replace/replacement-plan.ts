@@ -1,4 +1,4 @@
-import { type CodedProblem, type EtcdSpec, peerUrl, withoutToken } from "../../../config";
+import { type CodedProblem, type EtcdSpec, keyName, peerUrl, withoutToken } from "../../../config";
 import { PLAIN, peerScheme, stageOf } from "../../../manifests";
 import type { Part } from "../../action";
 import {
@@ -199,7 +199,7 @@ function notesFor({ cluster, pods }: Observation, replacement: Replacement, step
   return [
     ...(does("remove") && isHealthy && replacement.reason === undefined
       ? [
-          `${member} is healthy, and is replaced because etcd:rollout.replace names it: until it has copied the data, the cluster tolerates one failure fewer`,
+          `${member} is healthy, and is replaced because ${keyName("rollout.replace")} names it: until it has copied the data, the cluster tolerates one failure fewer`,
         ]
       : []),
     ...(does("delete-volume") && replacement.reason !== "new" ? [`${volume} is deleted, with the data on it`] : []),

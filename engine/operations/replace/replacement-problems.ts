@@ -1,6 +1,7 @@
 import {
   type CodedProblem,
   type FailureCode,
+  keyName,
   promotionFloor,
   promotionRisk,
   type RuleAndFix,
@@ -51,7 +52,7 @@ export function silentProblem(observation: Observation, replacement: Replacement
   if (observation.blamed) return problem("ETCD_DATA_CORRUPT", observation, replacement, why, "Do that instead");
   const { overview, volumes, lostMajority } = observation.cluster.platform.words;
   const rule = `a member is ${verbOf(replacement)} only while more than half of the members answer: ${why}`;
-  const fix = `${leave(replacement)} until more than half of them run (${overview}). If most ${volumes} are lost, set etcd:rollout.recover instead, see ${lostMajority}`;
+  const fix = `${leave(replacement)} until more than half of them run (${overview}). If most ${volumes} are lost, set ${keyName("rollout.recover")} instead, see ${lostMajority}`;
   return problem("ETCD_NO_ANSWER", observation, replacement, rule, fix);
 }
 
@@ -63,8 +64,8 @@ export function membershipProblem(observation: Observation, replacement: Replace
     const rule = "the cluster has no other member that the data could be copied from";
     const other =
       replacement.reason === undefined
-        ? ". To restore a snapshot, set etcd:backup.restore.snapshot instead"
-        : ", or set etcd:replicas to 3 in a separate update first";
+        ? `. To restore a snapshot, set ${keyName("backup.restore.snapshot")} instead`
+        : `, or set ${keyName("replicas")} to 3 in a separate update first`;
     return problem("ETCD_MEMBERSHIP_BLOCKED", observation, replacement, rule, `${leave(replacement)}${other}`);
   }
   const floor = promotionFloor(spec.version);
@@ -73,7 +74,7 @@ export function membershipProblem(observation: Observation, replacement: Replace
     const other =
       replacement.reason === undefined
         ? `Replace the member by hand, as ${cluster.platform.words.recovery} says (Replace a member by hand)`
-        : `${leave(replacement)}, and raise etcd:version first`;
+        : `${leave(replacement)}, and raise ${keyName("version")} first`;
     return problem("ETCD_MEMBERSHIP_BLOCKED", observation, replacement, rule, other);
   }
   const ordinal = namedOrdinal(spec, replacement);

@@ -1,4 +1,4 @@
-import { describeProblem, problem, withoutToken } from "../../../config";
+import { describeProblem, keyName, problem, withoutToken } from "../../../config";
 import {
   type Cluster,
   FatalError,
@@ -63,8 +63,7 @@ async function giveUp(cluster: KubeCluster, replacement: Replacement, failure: s
   // Record this first, or the next update would resume the replacement.
   await recordReplacement(cluster, { replacing: { ...replacement, proof: "dropped" } });
   const rule = `${withoutToken(token)} keeps its volume, because a new one did not work: ${failure}`;
-  const fix =
-    "If the members' user may not write there, correct etcd:pod in a separate update. Check the StorageClass, and that nodes and quotas allow one more volume and a small pod";
+  const fix = `If the members' user may not write there, correct ${keyName("pod")} in a separate update. Check the StorageClass, and that nodes and quotas allow one more volume and a small pod`;
   const request: Request = { kind: "replace", value: token };
   const ledger =
     reason === undefined && (await changeLedger(cluster, (all) => withEntry(all, { ...request, declined: rule })));

@@ -1,4 +1,4 @@
-import { withoutToken } from "../../../config";
+import { keyName, withoutToken } from "../../../config";
 import { namedOrdinal } from "../../cluster";
 import { type Asking, type Case, type RequestProblem, type RequestRule, unused } from "../../requests";
 import { restores } from "../restore";
@@ -57,7 +57,7 @@ function wrongMember({ request, observation, review }: Asking, meant: string, ru
     };
   return {
     rule: `the CORRUPT alarm is raised for ${meant}, not for ${named}`,
-    fix: `To replace the damaged member, name ${value} in etcd:rollout.replace`,
+    fix: `To replace the damaged member, name ${value} in ${keyName("rollout.replace")}`,
     isWrongMember: true,
   };
 }

@@ -1,4 +1,4 @@
-import type { CodedProblem, EtcdSpec } from "../../../config";
+import { type CodedProblem, type EtcdSpec, keyName } from "../../../config";
 import { type KubeObservation, ordinalOf } from "../../cluster";
 import { nextStorage, usedVolumes, volumeSizeProblem } from "../../data";
 import type { SizeStep } from "../../plan";
@@ -41,7 +41,7 @@ export function learnerProblem(
   if (!learner || learners.length < allowed) return undefined;
   const { id, name } = learner;
   return {
-    rule: `a new member joins as a learner, and etcd allows only ${allowed} (etcd:extraArgs.max-learners): ${name || id} is already a learner`,
+    rule: `a new member joins as a learner, and etcd allows only ${allowed} (${keyName("extraArgs.max")}-learners): ${name || id} is already a learner`,
     fix: `Promote it (etcdctl member promote ${id}) or remove it (etcdctl member remove ${id})`,
   };
 }

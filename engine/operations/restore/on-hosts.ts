@@ -25,7 +25,7 @@ import { expected, type HostsPorts, type HostTrial, tolerate } from "../../ports
 import { dataRequest, requestProblem } from "../../requests";
 import { requireWorkload } from "./restore-workload";
 import type { RestoreTarget, Trial, TrialTask } from "./target";
-import { errorOf, meetTrial, NOT_STARTED, trialClient } from "./trial";
+import { errorOf, meetTrial, notStarted, trialClient } from "./trial";
 
 /** The first member runs on the host that has the data. A stopped member has no unit, so a reboot does not start it. */
 export const ON_HOSTS: RestoreTarget<HostsPorts> = {
@@ -191,7 +191,7 @@ async function startHostTrial(cluster: HostsCluster, { from, into = SCRATCH }: T
     const exit = await ports.snapshots.trialExit(host);
     if (exit) throw errorOf({ container: "etcd", ...exit }, spec);
     const trial = await meetTrial(cluster, ports.snapshots.trialPod(host), client).catch(tolerate("no-answer"));
-    return trial ? { done: { ...trial, host } } : NOT_STARTED;
+    return trial ? { done: { ...trial, host } } : notStarted();
   };
   const work = async () => ({ doing: "the test restore is reading its database", longestMs: timeFor(mostData(spec)) });
   return cluster.wait("ETCD_RESTORE_FAILED", "the test restore", look, { work });

@@ -8,7 +8,7 @@ import type { KubePorts } from "../../ports";
 import { awaitJob, failureOf, isRunning, lastExit, ownPods, readJob, removeJob, runJob } from "../snapshot";
 import { deleteWorkload, requireWorkload, scale, startFirst, stopMembers } from "./restore-workload";
 import type { RestoreTarget, Trial, TrialTask } from "./target";
-import { errorOf, meetTrial, NOT_STARTED, trialClient } from "./trial";
+import { errorOf, meetTrial, notStarted, trialClient } from "./trial";
 
 const CLAIM = "PersistentVolumeClaim";
 
@@ -78,7 +78,7 @@ async function startTrialJob(cluster: KubeCluster, task: TrialTask): Promise<Tri
     const failure = job && failureOf(job);
     if (failure !== undefined) throw new FatalError("ETCD_RESTORE_FAILED", `the test restore has failed: ${failure}`);
     const running = pods.find(isRunning);
-    return running ? { done: await meetTrial(cluster, running.metadata.name, client) } : NOT_STARTED;
+    return running ? { done: await meetTrial(cluster, running.metadata.name, client) } : notStarted();
   };
   return awaitJob(cluster, name, "the test restore", look, mostData(spec));
 }

@@ -3,6 +3,7 @@ import {
   describeProblem,
   type EtcdSpec,
   isSnapshot,
+  keyName,
   recoveryClaimNames,
   withoutToken,
 } from "../../../config";
@@ -76,7 +77,7 @@ export class Proof {
     if (!backup)
       throw new FatalError(
         "ETCD_RESTORE_INCOMPLETE",
-        `the restore of ${snapshot} is not complete: set etcd:backup as it was`,
+        `the restore of ${snapshot} is not complete: set ${keyName("backup")} as it was`,
       );
     const { volume, s3, remote, image, restore } = backup;
     // A snapshot saved before a restore is read from this cluster's storage, so rolling back takes one line even if

@@ -1,4 +1,4 @@
-import { type RuleAndFix, withoutToken } from "../../../config";
+import { keyName, type RuleAndFix, withoutToken } from "../../../config";
 import { type Cluster, lastingProblem } from "../../cluster";
 import { tolerate } from "../../ports";
 import { dataRequest, type Ledger, unused } from "../../requests";
@@ -15,7 +15,7 @@ export async function quorumProblem(cluster: Cluster, silence?: string): Promise
     rule: "it is only for a cluster without a quorum, but more than half of the members run",
     fix:
       silence === undefined
-        ? "To replace a single member, name it in etcd:rollout.replace"
+        ? `To replace a single member, name it in ${keyName("rollout.replace")}`
         : `They do not answer for another reason: ${silence}`,
   };
 }

@@ -3,6 +3,7 @@ import {
   codedProblem,
   type EtcdSpec,
   isSnapshot,
+  keyName,
   type RuleAndFix,
   recoveryClaimNames,
 } from "../../../config";
@@ -45,7 +46,7 @@ async function whyNoSnapshot(
   if (!members && !spec.backup?.restore?.discard) {
     return {
       rule: `the current data cannot be saved before it is replaced: ${silence}`,
-      fix: `Fix the members first (${recovery}). If you do not need their data any more, set etcd:backup.restore.discard to true`,
+      fix: `Fix the members first (${recovery}). If you do not need their data any more, set ${keyName("backup.restore.discard")} to true`,
     };
   }
   const foreign = await siteOf(cluster).foreignData?.(cluster, [
@@ -93,7 +94,6 @@ export function restoreProblems(state: RestoreState, { backup }: EtcdSpec, ledge
   const why =
     phase === undefined || isSnapshot(token) ? "no member answers" : `the recovery from ${token} is not complete`;
   const rule = `the current data cannot be saved before it is replaced: ${why}`;
-  const fix =
-    "Leave etcd:backup.restore out, and bring the cluster back first. If you do not need the members' data any more, set it to true";
+  const fix = `Leave ${keyName("backup.restore")} out, and bring the cluster back first. If you do not need the members' data any more, set it to true`;
   return [codedProblem("ETCD_RESTORE_FAILED", "backup.restore.discard", false, rule, fix)];
 }

@@ -1,4 +1,4 @@
-import { type EtcdSpec, isSnapshot, recoveryClaimNames, withoutToken } from "../../../config";
+import { type EtcdSpec, isSnapshot, keyName, recoveryClaimNames, withoutToken } from "../../../config";
 import { REVISION_BUMP } from "../../../manifests";
 import {
   type Cluster,
@@ -176,7 +176,7 @@ export class DataRestore {
     await this.site.run(this.cluster, 1, this.first);
     throw new FatalError(
       "ETCD_RESTORE_INCOMPLETE",
-      `clients have written to the data of ${restore.token}, and these writes are not saved. Run the update again when the member serves. If you do not need them, restore with etcd:backup.restore.discard`,
+      `clients have written to the data of ${restore.token}, and these writes are not saved. Run the update again when the member serves. If you do not need them, restore with ${keyName("backup.restore.discard")}`,
     );
   }
 

@@ -1,4 +1,4 @@
-import { CLIENT_PORT, type EtcdSpec, restoreJobName } from "../../../config";
+import { CLIENT_PORT, type EtcdSpec, keyName, restoreJobName } from "../../../config";
 import { TRIAL_HOST, type TrialSource } from "../../../manifests";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, ROOT } from "../../cluster";
 import type { MemberAddress } from "../../ports";
@@ -13,7 +13,9 @@ export class UnusableData extends FatalError {
   }
 }
 
-export const NOT_STARTED = "its etcd has not started. If the database is large, raise etcd:rollout.stepTimeout";
+export function notStarted(): string {
+  return `its etcd has not started. If the database is large, raise ${keyName("rollout.stepTimeout")}`;
+}
 
 /** Restores the data alongside the members, starts the spec's etcd on it, and passes that instance to `visit`. */
 export async function withTrial<T>(
@@ -52,13 +54,14 @@ export async function meetTrial({ ports, spec }: Cluster, name: string, { root }
 }
 
 export function errorOf({ container, cause, reason }: Exit, { version, hosts, storage }: EtcdSpec): FatalError {
-  const space = cause === "no-space" && !hosts ? `. The data must fit into etcd:storage.size (${storage.size})` : "";
+  const space =
+    cause === "no-space" && !hosts ? `. The data must fit into ${keyName("storage.size")} (${storage.size})` : "";
   if (container === "fetch")
     return new FatalError("ETCD_RESTORE_FAILED", `${reason}. Check the snapshot's name and location${space}`);
   if (cause === "no-space" || cause === "surroundings")
     return new FatalError("ETCD_RESTORE_FAILED", `the test restore has failed: ${reason}${space}`);
   if (container === "etcd") {
-    const advice = "Data of a newer minor release needs that release in etcd:version";
+    const advice = `Data of a newer minor release needs that release in ${keyName("version")}`;
     return new UnusableData(`etcd ${version} does not start on this data (${reason}). ${advice}`);
   }
   if (cause === "wrong-checksum") return new UnusableData("the snapshot is damaged: its checksum is wrong");

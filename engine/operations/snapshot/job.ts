@@ -1,4 +1,4 @@
-import type { EtcdSpec } from "../../../config";
+import { type EtcdSpec, keyName } from "../../../config";
 import { type KubeObject, SNAPSHOT_FOR } from "../../../manifests";
 import { DeadlineError, dataSize, FatalError, type KubeCluster, timeFor, type Work } from "../../cluster";
 import { ANY_FAILURE, type ApiRejection, tolerate } from "../../ports";
@@ -130,7 +130,7 @@ async function resultOf(
 function notFinished({ namespace }: EtcdSpec, { name, advice }: SnapshotJob): string {
   const fact = `Job ${namespace}/${name} has not finished`;
   if (advice === undefined) return fact;
-  return `${fact}. \`kubectl -n ${namespace} describe pods -l job-name=${name}\` shows why. If the database is large, raise etcd:rollout.stepTimeout`;
+  return `${fact}. \`kubectl -n ${namespace} describe pods -l job-name=${name}\` shows why. If the database is large, raise ${keyName("rollout.stepTimeout")}`;
 }
 
 async function failure(

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { backupJobName, clientUrl, type EtcdSpec } from "../../../config";
+import { backupJobName, clientUrl, type EtcdSpec, keyName } from "../../../config";
 import { renderBackupJob, snapshotScript, stageOf } from "../../../manifests";
 import {
   type Cluster,
@@ -26,19 +26,18 @@ export async function hasSnapshot(cluster: Cluster, wanted: EtcdSpec): Promise<b
   );
 }
 
-const BEFORE_UPDATE = {
-  what: "the snapshot before the update",
-  consequence: "no member is restarted",
-  advice: "Fix it and run the update again, or set etcd:backup.before to false",
-};
-
 /**
  * Takes a verified snapshot before members are restarted. Returns false if the update has one already. Throws if the
  * snapshot fails.
  */
 export async function takeSnapshot(observation: Observation, wanted: EtcdSpec): Promise<boolean> {
   if (await hasSnapshot(observation.cluster, wanted)) return false;
-  await saveData(observation, wanted, { id: updateOf(wanted), freshMs: FRESH_MS, ...BEFORE_UPDATE });
+  const texts = {
+    what: "the snapshot before the update",
+    consequence: "no member is restarted",
+    advice: `Fix it and run the update again, or set ${keyName("backup.before")} to false`,
+  };
+  await saveData(observation, wanted, { id: updateOf(wanted), freshMs: FRESH_MS, ...texts });
   return true;
 }
 

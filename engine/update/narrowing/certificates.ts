@@ -7,6 +7,7 @@ import {
   endpointsOf,
   headlessServiceName,
   type KeySpec,
+  keyName,
   type LeafSpec,
   lostServerNames,
   MAX_REPLICAS,
@@ -124,12 +125,12 @@ function nameCauses(lost: string[], coming: Offer, previous: EtcdSpec | undefine
   const { secrets, qualifiedNamesOnly, client } = spec.tls!;
   const keep =
     qualifiedNamesOnly && !previous?.tls?.qualifiedNamesOnly
-      ? "leave `etcd:tls.qualifiedNamesOnly` out"
+      ? `leave \`${keyName("tls.qualifiedNamesOnly")}\` out`
       : secrets
         ? `issue the certificate in Secret ${secrets.server} with these names as well`
         : spec.hosts
           ? "keep these names in the server certificate"
-          : "list these names in `etcd:tls.certificates[server]`";
+          : `list these names in \`${keyName("tls.certificates")}[server]\``;
   return [
     {
       kind: "certificate/names",
@@ -155,7 +156,7 @@ function keyCauses(served: KeySpec, coming: KeySpec, { tls, hosts }: EtcdSpec): 
   if (before === after || (served.algorithm === "ECDSA" && after === "ECDSA P-256")) return [];
   const keep = tls!.secrets
     ? `issue the certificate in Secret ${tls!.secrets.server} with an ${before} key`
-    : `keep ${before} ${hosts ? "for the server certificate" : "in `etcd:tls.certificates[server].privateKey`"}`;
+    : `keep ${before} ${hosts ? "for the server certificate" : `in \`${keyName("tls.certificates")}[server].privateKey\``}`;
   return [
     {
       kind: "certificate/key",

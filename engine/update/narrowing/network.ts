@@ -6,6 +6,7 @@ import {
   endpointsOf,
   httpEndpointsOf,
   httpPortOf,
+  keyName,
   memberName,
   type ServiceSpec,
 } from "../../../config";
@@ -39,7 +40,9 @@ function httpCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
   const lost = portsOf(previous).find((port) => !portsOf(spec).includes(port));
   if (lost === undefined) return [];
   const isNew = previous.settings?.httpPort === undefined;
-  const only = isNew ? ". If they do not retry after status 503, leave etcd:settings.httpPort out instead" : "";
+  const only = isNew
+    ? `. If they do not retry after status 503, leave ${keyName("settings.httpPort")} out instead`
+    : "";
   return [
     {
       kind: "network/http",
@@ -84,7 +87,7 @@ function memberCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
 function serviceCauses({ service: before = {} }: EtcdSpec, spec: EtcdSpec): Cause[] {
   const { service: after = {} } = spec;
   const cause = (key: keyof ServiceSpec, change: string, victims: string, hits: Cause["hits"] = cannotTell): Cause => {
-    const fix = `leave \`etcd:service.${key}\` as it was, as long as they need access`;
+    const fix = `leave \`${keyName("service")}.${key}\` as it was, as long as they need access`;
     return { kind: `network/${key}`, change, victims, fix, hits };
   };
   const namesMemberService: Cause["hits"] = async ({ endpoints }) =>
@@ -160,7 +163,7 @@ function policyCauses(before: Peer[] | undefined, after: Peer[] | undefined): Ca
       kind: "network/policy",
       change: before ? "the NetworkPolicy admits fewer clients" : "a NetworkPolicy starts restricting port 2379",
       victims: "clients that the NetworkPolicy does not select",
-      fix: "add them to `etcd:networkPolicy.clients`",
+      fix: `add them to \`${keyName("networkPolicy.clients")}\``,
       hits: async (client) =>
         (!before || maySelect(before, client)) && !maySelect(after, client) && (await isClient(client)),
       // Another policy may admit them.

@@ -1,4 +1,4 @@
-import { CIPHER_SUITES, type EtcdSpec, type KeySpec } from "../../../config";
+import { CIPHER_SUITES, type EtcdSpec, type KeySpec, keyName } from "../../../config";
 import type { MemberTls } from "../../../manifests";
 import type { Observation } from "../../cluster";
 import { type Cause, cannotTell, usesTls } from "./cause";
@@ -17,7 +17,7 @@ export function protocolCauses({ liveTls, lastTls }: Observation, spec: EtcdSpec
         ...common,
         change: "members stop accepting TLS 1.2",
         victims: "clients without TLS 1.3",
-        fix: "leave `etcd:tls.minVersion` at TLS1.2 until they have it",
+        fix: `leave \`${keyName("tls.minVersion")}\` at TLS1.2 until they have it`,
       },
     ];
   const offered = new Set(withOlder.flatMap((tls) => suitesOf(tls.cipherSuites)));
@@ -28,7 +28,7 @@ export function protocolCauses({ liveTls, lastTls }: Observation, spec: EtcdSpec
       ...common,
       change: `members stop offering ${lost.join(", ")}`,
       victims: "TLS 1.2 clients that have none of the remaining cipher suites",
-      fix: "list these suites in `etcd:tls.cipherSuites` until they have another",
+      fix: `list these suites in \`${keyName("tls.cipherSuites")}\` until they have another`,
     },
   ];
 }
@@ -49,7 +49,7 @@ export function flagCauses(before: Flags, after: Flags, hasTls: boolean): Cause[
   const isSet = (flag: string, value: string): boolean => after[flag] === value && before[flag] !== value;
   const cause = (flag: string, victims: string, hits: Cause["hits"] = cannotTell): Cause => ({
     kind: `flag/${flag}`,
-    change: `\`etcd:extraArgs.${flag}\` becomes ${after[flag]}`,
+    change: `\`${keyName("extraArgs")}.${flag}\` becomes ${after[flag]}`,
     victims,
     fix: `${flag in before ? `keep it at ${before[flag]}` : "leave it out"} as long as they need access`,
     hits,

@@ -1,6 +1,7 @@
 import {
   certificateOf,
   type EtcdSpec,
+  keyName,
   type LeafSpec,
   ownCertificates,
   type PermissionSpec,
@@ -30,7 +31,7 @@ function loginCause(spec: EtcdSpec): Cause {
     kind: "user/login",
     change: "etcd starts requiring a user",
     victims: "clients that do not sign in",
-    fix: "leave `etcd:auth.enabled` out until each has a user in `etcd:auth.users`",
+    fix: `leave \`${keyName("auth.enabled")}\` out until each has a user in \`${keyName("auth.users")}\``,
     hits: async (client) => !signsIn(client) && (await isClient(client)),
     isUncertain: true,
   };
@@ -52,7 +53,7 @@ function narrowedCauses(before: UserSpec, previous: EtcdSpec, spec: EtcdSpec): C
       kind: `user/${name}/permissions`,
       change: after ? `the user ${name} loses ${keys}` : `the user ${name} is deleted`,
       victims: `clients that sign in as ${name}`,
-      fix: `keep \`etcd:auth.users[${name}]\` as it was, as long as they need it`,
+      fix: `keep \`${keyName("auth.users")}[${name}]\` as it was, as long as they need it`,
       hits: (client) => shows(client) || (secretName !== undefined && client.secrets.includes(secretName)),
       isUncertain: after !== undefined,
     },
@@ -76,7 +77,7 @@ function renamedCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
     return [
       {
         kind: `user/${leaf.alias}/name`,
-        change: `the certificate in Secret ${leaf.secretName} no longer names the user ${before}, nor another of \`etcd:auth.users\``,
+        change: `the certificate in Secret ${leaf.secretName} no longer names the user ${before}, nor another of \`${keyName("auth.users")}\``,
         victims: `clients that sign in with the certificate in Secret ${leaf.secretName}`,
         fix: `keep its commonName${leaf.commonName ? `, or add the user ${leaf.commonName}` : " until they have a password"}`,
         hits: ({ leaves }) => leaves.some(({ alias }) => alias === leaf.alias),

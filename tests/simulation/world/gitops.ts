@@ -2,7 +2,15 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { update } from "../../../commands/update/update";
-import { bundleCopyName, parseSpec, peerUrl, trustBundleName } from "../../../config";
+import {
+  bundleCopyName,
+  parseSpec,
+  peerUrl,
+  STACK_FILE_TERMS,
+  trustBundleName,
+  useTerms,
+  withTerms,
+} from "../../../config";
 import { readLock, writeLock } from "../../../construct/lock-file";
 import { renderLocked, wantedConfig } from "../../../construct/locked-cluster";
 import { renderSettled } from "../../../construct/objects";
@@ -40,6 +48,7 @@ export class GitOpsStory extends Scenario {
   rejects = (_change) => false;
   /** The issuer whose CA the user passes as `ca`. */
   issuer = "ca-a";
+  terms = STACK_FILE_TERMS;
   private pruned = [];
   private config = {};
 
@@ -89,7 +98,7 @@ export class GitOpsStory extends Scenario {
   }
 
   rendered(config = this.config) {
-    return renderLocked(this.source(config), false);
+    return withTerms(this.terms, () => renderLocked(this.source(config), false));
   }
 
   /** Applies at once, outside of the command. */
@@ -143,7 +152,8 @@ export class GitOpsStory extends Scenario {
     provideSecrets(this.world, spec);
     this.world.certManager.updatedAt = this.world.now();
     this.world.data.update = { spec, startedAt: this.world.now() };
-    return this.faults.run((ports) => {
+    const restoreTerms = useTerms(() => this.terms);
+    const running = this.faults.run((ports) => {
       const report = {
         plan: (lines) => this.lines.push(...lines),
         warn: (line) => this.lines.push(line),
@@ -160,6 +170,7 @@ export class GitOpsStory extends Scenario {
       };
       return update({ ...ports, kube: this.withKept(ports.kube), report }, operator, this.source(config), options);
     });
+    return running.finally(restoreTerms);
   }
 
   private async apply(kube, change) {

@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, EtcdHosts, readStackConfig } from "../../../components";
 import { fromWire } from "../../../components/state/wire";
-import { withKeyPrefix } from "../../../config";
 
 beforeAll(() =>
   pulumi.runtime.setMocks({ newResource: () => ({ id: "", state: {} }), call: () => ({}) }, "etcd", "dev"),
@@ -96,12 +95,4 @@ describe("in a project named shop", () => {
     expect(inputs).toMatchObject({ keyPrefix: "shop", spec: { hosts: { dataDir: "/data" } } });
     expect(warnings()).toContainEqual(expect.stringMatching(/^shop:protect = false: has no effect/));
   });
-});
-
-test("only config keys get another prefix", () => {
-  const others =
-    'image = "etcd:stable", etcd:v3.6.1, r.test/etcd:edge, https://etcd:2379, etcd:2379, etcd:index:EtcdCluster, serviceaccount:etcd:default';
-  expect(withKeyPrefix(`etcd:tls.ca: set \`etcd:name\` (etcd:hosts). ${others}`, "a$&")).toBe(
-    `a$&:tls.ca: set \`a$&:name\` (a$&:hosts). ${others}`,
-  );
 });

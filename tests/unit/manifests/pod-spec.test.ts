@@ -1,5 +1,5 @@
 import { parseSpec } from "../../../config";
-import { RESERVED_POD_FIELDS } from "../../../config/kubernetes";
+import { reservedPodFields } from "../../../config/kubernetes";
 import { droppedFieldProblems } from "../../../engine/checks/dropped-fields";
 import { memberReferences, usage } from "../../../engine/scheduling";
 import { PLAIN, probeJob, renderBackup, renderWorkload } from "../../../manifests";
@@ -39,7 +39,7 @@ test.each([
 
 test("every field that pulumi-etcd renders is reserved", () => {
   const { template } = renderWorkload(parseSpec({ defaults: 2 }).spec, { stage: PLAIN }).spec;
-  expect(Object.keys(RESERVED_POD_FIELDS)).toEqual(expect.arrayContaining(Object.keys(template.spec)));
+  expect(Object.keys(reservedPodFields())).toEqual(expect.arrayContaining(Object.keys(template.spec)));
 });
 
 test("a number from the stack config becomes text where Kubernetes wants that", () => {

@@ -1,4 +1,4 @@
-import { canonicalIp } from "../../../../config";
+import { canonicalIp, keyName } from "../../../../config";
 import type { AdoptionProblem, ArgumentEdit } from "../../../ports";
 import { type Candidate, mismatch, nameOf } from "./candidate";
 import { caFiles, clientAuthOf, leafOfRunning } from "./tls";
@@ -64,7 +64,7 @@ function* plaintextProblems(member: Candidate): Iterable<AdoptionProblem> {
 export function tlsWarnings({ hasTwoCas }: Candidate): string[] {
   if (!hasTwoCas) return [];
   return [
-    "will admit the certificates of its peers' CA on the client port, because members have one trust bundle. To limit the clients, set etcd:tls.client.allowedNames",
+    `will admit the certificates of its peers' CA on the client port, because members have one trust bundle. To limit the clients, set ${keyName("tls.client.allowedNames")}`,
   ];
 }
 

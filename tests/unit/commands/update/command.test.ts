@@ -1,10 +1,9 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { run } from "../../../../commands/update/command";
 import { ApplyCommand } from "../../../../commands/update/shell";
-import { reworded } from "../../../../commands/update/wording";
 
 const repository = join(__dirname, "../../../..");
 const folder = mkdtempSync(join(tmpdir(), "update-"));
@@ -59,23 +58,4 @@ test("the command does not load Pulumi", () => {
   const script =
     'require("./dist/commands/update/command"); console.log(Object.keys(require.cache).filter((file) => file.includes("@pulumi")).length)';
   expect(execFileSync(process.execPath, ["-e", script], { cwd: repository, encoding: "utf8" })).toBe("0\n");
-});
-
-test("no message of the engine tells the command's user to run Pulumi", () => {
-  // These need keys that the command refuses, or are descriptions for the schema.
-  const unreachable = /hosts|migrate\/|create\/seeded|generate\/|input\/(?!read)/;
-  const files = globSync("{config,engine}/**/*.ts", { cwd: repository }).filter((file) => !unreachable.test(file));
-  const lines = files.flatMap((file) => readFileSync(join(repository, file), "utf8").split("\n"));
-  const advice = /\bpulumi (up|preview|refresh|config|destroy|state)\b/;
-  const messages = lines
-    .filter((line) => advice.test(line) && !/^\s*(\/?\*|\/\/)/.test(line))
-    .map((line) => line.replaceAll("\\`", "`"));
-  expect(messages.length).toBeGreaterThan(10);
-  expect(messages.map((line) => reworded(line, "")).filter((line) => advice.test(line))).toEqual([]);
-});
-
-test("keys have the prefix that the user types, and URLs and images stay", () => {
-  const text = "etcd:tls.rotate: use https://etcd:2379 and quay.io/coreos/etcd:v3.7.5, or set `etcd:tls`";
-  expect(reworded(text, "etcd:")).toBe(text);
-  expect(reworded(text, "")).toBe("tls.rotate: use https://etcd:2379 and quay.io/coreos/etcd:v3.7.5, or set `tls`");
 });

@@ -39,7 +39,7 @@ export const PULUMI_TERMS: Terms = {
   wholeUpdate: "the update of the whole stack, without --target or --exclude",
   state: "the stack's state",
   applier: "Pulumi",
-  wholeSpec: "pulumi preview --json shows the whole spec",
+  wholeSpec: "`pulumi preview --json` shows the whole spec",
   caBundle: "the caBundle output",
   context: "KUBECONFIG, or kubernetes:kubeconfig and kubernetes:context of the stack",
   dependsOn: "If the program creates it, add it to the cluster's `dependsOn`",

@@ -1,5 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import { describeProblem, type StackKeys, secretKeyProblems, stackKeys, wrapWarning } from "../../config";
+import {
+  describeProblem,
+  PULUMI_TERMS,
+  type StackKeys,
+  secretKeyProblems,
+  stackKeys,
+  withTerms,
+  wrapWarning,
+} from "../../config";
 import type { EtcdClusterArgs } from "./args";
 import { useProjectPrefix } from "./key-prefix";
 import { refuse } from "./secrets";
@@ -56,7 +64,8 @@ function warnOfUnreadKeys(project: string, keys: string[], withEtcdPrefix: strin
   const warn = (path: string, why: string, fix: string, ignored: string): void => {
     const otherwise = `If your program uses it, call readStackConfig({ ignore: ["${ignored}"] })`;
     const problem = { path, rule: `has no effect, because ${why}`, fix: `${fix}. ${otherwise}` };
-    void pulumi.log.warn(wrapWarning(describeProblem(problem)));
+    // The path is the key as it stands in the stack config, whose prefix may be the wrong one.
+    void pulumi.log.warn(wrapWarning(withTerms(PULUMI_TERMS, () => describeProblem(problem))));
   };
   for (const key of withEtcdPrefix) {
     const meant = known.isOurs(key) ? key : known.similarTo(key);

@@ -26,7 +26,16 @@ import { Memory, openHosts } from "../../engine/adapters";
 import type { LastOperation } from "../state/outputs";
 import { holder } from "./access";
 import { announce } from "./announce";
-import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites, provider, UNKNOWN } from "./base";
+import {
+  type AwaitingInputs,
+  claimOf,
+  ifKnown,
+  isUnknown,
+  type Methods,
+  pendingPrerequisites,
+  provider,
+  UNKNOWN,
+} from "./base";
 import { endWithEngine } from "./engine-connection";
 import { keepVersion, type VersionInputs } from "./hosts-version";
 import { warnOfOtherUpdate } from "./other-update";
@@ -60,7 +69,7 @@ interface HostsInputs extends AwaitingInputs, VersionInputs {
 type Ports = HostsPorts & { report: EngineReport };
 
 /** Installs a member on every host, and restarts the members one at a time until they match the spec. */
-export const hosts = provider<HostsInputs, Ports>(portsOf, {
+export const hostRollout: Methods<HostsInputs, Ports> = {
   id: ({ spec, owner }) => `${owner}/${spec.name}`,
 
   async check(own, olds, given, session) {
@@ -137,7 +146,9 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
   },
 
   delete: (ports, { spec, owner }) => destroyHosts(ports, spec, { owner }, holder),
-});
+};
+
+export const hosts = provider(portsOf, hostRollout);
 
 const UNKNOWN_PASSWORD =
   "rootPassword comes from a resource that this update creates or changes: the steps are checked and planned during the update";

@@ -1,6 +1,5 @@
 import { type ConfigProblem, joinPath } from "../problems";
 import { isEtcdFlag } from "../rules";
-import { keyName } from "../terms";
 import type { EtcdSpec, KeySpec, SubjectSpec } from "../types";
 
 /** cert-manager's default key sizes, in bits. */
@@ -18,6 +17,6 @@ export function subjectSpec(subject: SubjectSpec = {}): SubjectSpec {
 /** Hides the value of an `extraArgs` name that no etcd release has, as for any other unknown key. */
 export function withoutUnknownValues(problems: Iterable<ConfigProblem>, { extraArgs }: EtcdSpec): ConfigProblem[] {
   const unknown = Object.keys(extraArgs).filter((name) => !isEtcdFlag(name));
-  const paths = unknown.map((name) => joinPath(keyName("extraArgs"), name));
+  const paths = unknown.map((name) => joinPath("etcd:extraArgs", name));
   return [...problems].map((found) => (paths.includes(found.path) ? { ...found, value: undefined } : found));
 }

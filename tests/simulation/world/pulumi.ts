@@ -1,4 +1,5 @@
-import { UNKNOWN } from "../../../components/providers/base";
+import { provider, UNKNOWN } from "../../../components/providers/base";
+import { hostRollout } from "../../../components/providers/hosts";
 import { kubernetesProviders } from "../../../components/providers/kubernetes";
 import { fromWire, toWire } from "../../../components/state/wire";
 import { type Ports, Refusal } from "../../../engine";
@@ -57,7 +58,8 @@ export class Deployment {
     };
     const step = ports.report.step.bind(ports.report);
     const report = { step, plan: (lines: string[]) => tell(...lines), warn, progress: () => {} };
-    this.providers = kubernetesProviders(() => ({ ...ports, report }));
+    const connect = () => ({ ...ports, report });
+    this.providers = "hosts" in ports ? { hosts: provider(connect, hostRollout) } : kubernetesProviders(connect);
   }
 
   /** Declares a resource. Returns its outputs; a preview does not know those of a resource that has changes. */

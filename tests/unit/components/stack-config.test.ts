@@ -79,7 +79,7 @@ describe("in a project named shop", () => {
     ["tsl", "{}", /^shop:tsl: is not a known config key/],
     ["create-namespace", "false", /^shop:create-namespace: is not a known config key/],
     ["storage.size", "1Gi", /^shop:\["storage.size"\]: is not a known config key/],
-    ["tls", "{}", /^shop:tls.*'shop:tls.issuerRef.name'.* shop:tls.ca /],
+    ["tls", "{}", /^shop:tls: .* shop:tls.issuerRef.* shop:tls.ca /],
   ])("shop:%s = %s is refused under that name", async (key, value, message) => {
     await configure({ [`shop:${key}`]: value });
     expect(() => new EtcdCluster("etcd", readStackConfig())).toThrow(message);

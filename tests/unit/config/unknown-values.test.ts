@@ -66,7 +66,7 @@ test.each([
   [{ pod: { sidecars: [{ name: "a", image: "a", env: { TOKEN: SECRET } }] } }, "pod.sidecars[0].env"],
 ])("the cdk8s construct names only the path of %j", (props, path) => {
   const text = shown(() => new EtcdCluster(Testing.chart(), "etcd", props));
-  expect(text).toContain(`etcd:${path}: `);
+  expect(text.startsWith(`${path}: `)).toBe(true);
   expect(text).not.toContain(SECRET);
 });
 

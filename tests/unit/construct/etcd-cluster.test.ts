@@ -67,9 +67,9 @@ test("with another issuer it says that the trust bundle is missing", () => {
 });
 
 test.each([
-  [{ replicas: 0 }, /^etcd:replicas = 0/],
-  [{ tls: { issuer: {} }, ca: "ca.pem" }, /^etcd:ca: must contain CA certificates/],
-  [{ new: true, migrate: { statefulSet: "old" } }, /^etcd:new = true: cannot be combined with etcd:migrate/],
+  [{ replicas: 0 }, /^replicas = 0/],
+  [{ tls: { issuer: {} }, ca: "ca.pem" }, /^ca: must contain CA certificates/],
+  [{ new: true, migrate: { statefulSet: "old" } }, /^new = true: cannot be combined with migrate/],
 ])("%j is refused", (props, message) => {
   expect(() => synthesize(props)).toThrow(message);
 });

@@ -12,7 +12,7 @@ const sidecar = (fields: object) => ({ pod: { sidecars: [{ name: "a", image: "a"
 
 test.each([
   [
-    'etcd:pod.topologySpreadConstraints[0].maxSkew = "1": must be a whole number. Write a number without quotes or a fraction',
+    'pod.topologySpreadConstraints[0].maxSkew = "1": must be a whole number. Write a number without quotes or a fraction',
     spread({ maxSkew: "1" }),
   ],
   [

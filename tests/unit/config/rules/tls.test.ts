@@ -266,8 +266,8 @@ describe("refusals of TLS settings", () => {
     const rules = problemsOf({ tls }).map(({ path, rule }) => ({ path, rule }));
     expect(rules).toEqual([
       {
-        path: "etcd:tls.issuerRef",
-        rule: 'is required (KubeDB: "tls.issuerRef is required for Etcd ReconfigureTLS")',
+        path: "etcd:tls",
+        rule: "needs a source of certificates",
       },
     ]);
   });

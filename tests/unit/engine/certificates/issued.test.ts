@@ -218,7 +218,9 @@ describe("certificates that cert-manager does not issue", () => {
   test("must exist", async () => {
     expect(await demanded(() => {})).toBe("all exist");
     const missing = await demanded(({ world }) => void world.certManager.secrets.delete("db-peer-own-cert"));
-    expect(missing).toMatch(/^Secret data\/db-peer-own-cert: it does not exist.* Run the update again; add --refresh/);
+    expect(missing).toMatch(
+      /^Secret data\/db-peer-own-cert: it does not exist.* Run the update again.* `pulumi up --refresh`/,
+    );
   });
 
   test("must have a trusted CA, which none has if the trust bundle is missing", async () => {

@@ -76,6 +76,10 @@ const MAY_USE = {
     ...engine("applications", "certificates", "sources", "tls", "hosts", "operations", "scheduling", "users"),
   ],
   "engine/summary": ["config", "manifests", ...engine("cluster", "checks", "update", "users")],
+  "engine/driver": [
+    ...BASE,
+    ...engine("certificates", "checks", "data", "hosts", "operations/peers", "sources", "summary", "update", "users"),
+  ],
   "engine/adapters": ["config", "manifests", "engine/x509"],
   components: ["config", "manifests", "engine", "engine/adapters"],
   "components/state": ["config", "manifests"],
@@ -136,6 +140,7 @@ const DOORS = [
     "users",
     "restarts",
     "summary",
+    "driver",
     "x509",
     ...Object.keys(OPERATIONS).map((name) => `operations/${name}`),
   ),

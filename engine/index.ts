@@ -17,45 +17,33 @@ export {
   assertPermissions,
   awaitOwnIssuer,
   awaitPrerequisites,
-  backupNote,
   checkPrerequisites,
   claimCluster,
   deletedObjects,
-  dueOnHosts,
   dueSentence,
   type ExistingObject,
   type ExistingObjects,
   ForeignOwner,
   findExisting,
   foreignIssuerProblems,
-  holdsUntil,
   isGone,
   isNeededLater,
-  issuerWarnings,
   keepForeignFields,
-  type LeafTerm,
-  lastBackup,
   mayOnlyRead,
   missingPrerequisites,
-  nearOutages,
   type OwnerClaim,
   objectsOf,
   otherOwners,
   ownIssuerProblems,
   predictTrustExpiry,
-  previousCertificateNotes,
   type RecordedObjects,
   readableLifetimes,
   readCertificateLifetimes,
   reclaimFields,
   sharedManagers,
   shareFields,
-  supportingObjectsOf,
   trustExpiryNote,
   trustOutputs,
-  unrenewedNote,
-  WARN_MS,
-  withCopies,
 } from "./checks";
 export type { KubeCluster, RestartRecord } from "./cluster";
 export {
@@ -69,14 +57,11 @@ export {
   markInstance,
   Refusal,
   readBundle,
-  runningUpdate,
   type UpdateRecord,
   withLease,
 } from "./cluster";
 export {
-  backupAccountDrift,
   bootstrapDrift,
-  claimDrift,
   closeBootstrap,
   deleteUnusedBackupClaim,
   deployedBackupSize,
@@ -86,31 +71,26 @@ export {
   markVolumes,
   mustRemakeBackupClaim,
   ownBackupVolume,
-  removeBackupAccount,
   withLiveBackupClaim,
 } from "./data";
-export { destroyHosts, type HandedLeaf, type HostsRequest } from "./hosts";
+export * from "./driver";
+export { destroyHosts, type HandedCertificates, type HandedLeaf, type HostsRequest } from "./hosts";
 export { clearLeftPlace, findSeeded, foreignClaimsWarning, isUnformed, isVacant } from "./operations/create";
 export { abortMigration, hasVoted, isMigrating, leaveMigration, withLiveMigration } from "./operations/migrate";
-export { reconcilePeerServices } from "./operations/peers";
 export {
   type Cost,
-  costLine,
   costOf,
   displayText,
   doneLines,
   doneText,
-  leaseRisks,
-  lossWarnings,
   recordedText,
   rollingRestartsIn,
   Status,
   sequenceOf,
-  stepLines,
   unknownCost,
 } from "./plan";
 export * from "./ports";
-export { deployedVersion, type Plan, readPodDefaults, reportedVersion } from "./restarts";
+export { deployedVersion, readPodDefaults, reportedVersion } from "./restarts";
 export { copyGiven, issuersOf, wantedCopy } from "./sources";
 export * from "./summary";
 export {
@@ -139,24 +119,10 @@ export {
   readAhead,
   readOnlyPorts,
   runRollout,
-  settledWorkload,
   type TokenWork,
-  type TrustFacts,
-  type TrustPreview,
   type TrustRequest,
-  verifyFirstStart,
   verifyMembership,
   warnOfKnownBugs,
   withoutMember,
 } from "./update";
-export {
-  accountStep,
-  droppedUsers,
-  planAccounts,
-  readStaleTokens,
-  type SecretVersions,
-  settleAccounts,
-  signInStep,
-  stepsAfter,
-  stillUsedProblems,
-} from "./users";
+export { accountStep, droppedUsers, planAccounts, type SecretVersions, settleAccounts } from "./users";

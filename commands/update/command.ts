@@ -64,7 +64,6 @@ async function updateCluster(args: string[], streams: Streams): Promise<void> {
   const restoreTerms = useTerms(() => (values.stack === undefined ? CDK8S_TERMS : STACK_FILE_TERMS));
   const terminal = new Terminal(streams);
   const apply = values.apply === undefined ? undefined : new ApplyCommand(values.apply);
-  const startedAt = performance.now();
   try {
     const source = sourceOf(values);
     const { ports, server } = connect(terminal);
@@ -74,9 +73,7 @@ async function updateCluster(args: string[], streams: Streams): Promise<void> {
       writesLock: values["write-lock"],
     });
     if (hasWork && values["expect-no-changes"]) throw new UserError("The cluster has changes, but none were expected");
-    const seconds = Math.round((performance.now() - startedAt) / 1000);
-    const reminder = `Commit ${relative(".", source.lock)}, unless your apply command has done that.`;
-    terminal.plan(!hasWork ? ["No changes."] : values.preview ? [] : [`Finished in ${seconds} s. ${reminder}`]);
+    if (!hasWork) terminal.plan(["No changes."]);
   } catch (error) {
     if (error instanceof UserError) throw error;
     if (error instanceof LockFileError) throw new UserError(error.message);
@@ -127,6 +124,7 @@ function operatorOf(
   command: ApplyCommand | undefined,
   isConfirmed: boolean,
 ): Omit<Operator, "server"> {
+  const startedAt = performance.now();
   return {
     holder: `${hostname()}/${process.pid}/${randomUUID().slice(0, 8)}`,
     readLock: () => readLock(lock),
@@ -136,6 +134,12 @@ function operatorOf(
       const manual = `. Render your manifests now, and apply them or commit them with ${relative(".", lock)}`;
       terminal.plan([`apply: ${change}${command ? "" : manual}`]);
       await command?.run(`${config.name ?? "etcd"}: ${change}`);
+    },
+
+    finished(due) {
+      const seconds = Math.round((performance.now() - startedAt) / 1000);
+      const reminder = `Commit ${relative(".", lock)}, unless your apply command has done that.`;
+      terminal.plan([`Finished in ${seconds} s. ${reminder}`, ...(due ? [due] : [])]);
     },
 
     async confirm() {

@@ -1,6 +1,7 @@
 import { type EtcdSpec, ownIssuerOf, same, trustBundleName } from "../../config";
 import { isBootstrap } from "../../construct/lock";
-import { networkObjects } from "../../construct/objects";
+import { networkObjects, outputsOf } from "../../construct/objects";
+import type { Applier } from "../../engine";
 import {
   COMPONENT,
   type KubeObject,
@@ -12,18 +13,32 @@ import {
   renderIssuer,
   renderMonitoring,
 } from "../../manifests";
-import { asLocked } from "./pipeline";
+import { asLocked, type Pipeline } from "./pipeline";
 
 /* The objects that the engine does not write itself, in the order in which a Pulumi program declares them. */
 
-/** What the members and their certificates need. */
-export function supportingObjects(spec: EtcdSpec): KubeObject[] {
+export function applierOf(spec: EtcdSpec, pipeline: Pipeline): Applier {
+  return {
+    get state() {
+      return pipeline.record;
+    },
+    get hasApplied() {
+      return pipeline.applies > 0;
+    },
+    note: (change) => pipeline.note(change),
+    applySupporting: () => pipeline.put(supportingObjects(spec), "update the objects that the members need"),
+    applyCertificates: () => pipeline.put(renderCertificates(spec), "update the Certificates"),
+    applyFinal: (workload) => pipeline.finish(finalObjects(spec, pipeline.objects, workload), outputsOf(spec)),
+  };
+}
+
+function supportingObjects(spec: EtcdSpec): KubeObject[] {
   const issuer = renderIssuer(ownIssuerOf(spec));
   return [...networkObjects(spec), renderDisruptionBudget(spec), ...renderBackupClaim(spec), ...issuer];
 }
 
 /** All objects after an update. Monitoring and backups connect to the members, so they change only at the end. */
-export function finalObjects(spec: EtcdSpec, current: KubeObject[], workload?: KubeObject): KubeObject[] {
+function finalObjects(spec: EtcdSpec, current: KubeObject[], workload?: KubeObject): KubeObject[] {
   const supporting = supportingObjects(spec);
   const isKept = (object: KubeObject): boolean => {
     const { kind, metadata } = object;
@@ -42,7 +57,7 @@ export function finalObjects(spec: EtcdSpec, current: KubeObject[], workload?: K
   ];
 }
 
-/** One line for each kind of change that an update makes to these objects. */
+/** The part of the plan with the changes to these objects; empty if there are none. */
 export function objectLines(spec: EtcdSpec, current: KubeObject[]): string[] {
   const final = asLocked(finalObjects(spec, current), current);
   const among = (objects: KubeObject[], object: KubeObject): KubeObject | undefined =>
@@ -52,7 +67,8 @@ export function objectLines(spec: EtcdSpec, current: KubeObject[]): string[] {
     change: final.filter((each) => !same(among(current, each) ?? each, each)),
     remove: current.filter((each) => !among(final, each)),
   };
-  return Object.entries(changes).flatMap(([verb, objects]) =>
-    objects.length > 0 ? [`${verb} ${objects.map(objectKey).join(", ")}`] : [],
+  const lines = Object.entries(changes).flatMap(([verb, objects]) =>
+    objects.length > 0 ? [`  ${verb} ${objects.map(objectKey).join(", ")}`] : [],
   );
+  return lines.length > 0 ? ["Objects:", ...lines] : [];
 }

@@ -1,14 +1,9 @@
 import type { Lock } from "../../construct/lock";
-import type { KubePorts, PlanReport, ReportPort } from "../../engine";
+import type { DriverPorts } from "../../engine";
 
-export interface UpdatePorts extends KubePorts {
-  report: ReportPort & PlanReport;
+export interface UpdatePorts extends DriverPorts {
   /** The same ports with a fresh read cache, for one preview. */
   view?(): UpdatePorts;
-}
-
-export function viewOf(ports: UpdatePorts): UpdatePorts {
-  return ports.view?.() ?? ports;
 }
 
 /** The user and their pipeline for applying manifests. */
@@ -27,6 +22,8 @@ export interface Operator {
   apply(change: string): Promise<void>;
   /** Throws unless the user agrees. Returns whether they were asked. */
   confirm(): Promise<boolean>;
+  /** Called when an update has done its work. `due` says when the next one is due. */
+  finished?(due: string | undefined): void;
   /** How long one apply may take, in milliseconds. Absent: forever. */
   timeoutMs?: number | undefined;
 }

@@ -1,13 +1,25 @@
 import { CodedError, classify, describeProblem, type EtcdSpec, same } from "../../config";
 import { digestOf } from "../../construct/lock";
 import { type LockedSource, wantedConfig } from "../../construct/locked-cluster";
-import { Cluster, FatalError, labellingPort, overriding, runningUpdate, withLease } from "../../engine";
+import {
+  Cluster,
+  FatalError,
+  type Finish,
+  labellingPort,
+  mayOnlyRead,
+  overriding,
+  previewUpdate,
+  runUpdate,
+  type UpdatePlan,
+  viewOf,
+  warnOfOtherUpdate,
+  withLease,
+} from "../../engine";
 import { markVolumesWithData } from "./adoption";
-import { carryOut } from "./carry-out";
-import { gitOpsPort, type LockedObjects } from "./gitops-port";
+import { GITOPS, gitOpsPort, type LockedObjects } from "./gitops-port";
+import { applierOf, objectLines } from "./objects";
 import { Pipeline } from "./pipeline";
-import { showPlan } from "./plan";
-import { type Operator, type UpdatePorts, viewOf } from "./ports";
+import type { Operator, UpdatePorts } from "./ports";
 import { readRecord } from "./record";
 import { findStart, type Start } from "./start";
 
@@ -22,41 +34,61 @@ export async function update(
   ports: UpdatePorts,
   operator: Operator,
   source: LockedSource,
-  options: UpdateOptions = {},
+  { isPreview = false, writesLock = false }: UpdateOptions = {},
 ): Promise<boolean> {
   const { report } = ports;
-  const found = await findStart(ports, operator, source, options.writesLock === true);
+  const found = await findStart(ports, operator, source, writesLock);
   const { spec, warnings } = wantedConfig(source, found.record.finished);
   // Throws for changes that no update can make.
   classify(found.record.finished, spec);
   report.plan([`etcd cluster ${spec.namespace}/${spec.name} at ${operator.server}`]);
   for (const warning of warnings) report.warn(describeProblem(warning));
-  const other = await runningUpdate(ports, spec);
-  if (other !== undefined)
-    report.warn(`another update is running (${other}), or has just been killed, so this plan may be out of date`);
+  const [hasOther, isReadOnly] = await Promise.all([
+    warnOfOtherUpdate(ports, spec),
+    isPreview && mayOnlyRead(ports, spec.namespace),
+  ]);
   const isBehind = found.rewrite !== undefined || found.unapplied.length > 0 || isUnfinished(found);
   if (isBehind) report.plan(catchUpLines(found));
-  if (isBehind && options.isPreview) return true;
+  if (isBehind && isPreview) return true;
   const start = isBehind ? await catchUp(ports, operator, spec, found) : found;
-  const reading = { lock: start.lock, put: () => Promise.reject(new Error("a preview must not write")) };
-  const plan = await showPlan(forEngine(viewOf(ports), spec, reading), spec, start);
-  if (plan.hasWork && !options.isPreview) {
-    const wasAsked = await operator.confirm();
-    report.plan(["Updating:"]);
-    await withPipeline(ports, operator, spec, start, async (guarded, pipeline) => {
-      const clock = overriding(guarded.clock, { paused: () => pipeline.pausedMs });
-      await carryOut(
-        forEngine({ ...guarded, clock }, spec, pipeline),
-        spec,
-        pipeline,
-        wasAsked || other ? undefined : plan,
-      );
-    });
-  }
+  const plan = await showPlan(ports, spec, start, isReadOnly);
+  if (isPreview) return plan.hasWork;
+  const { outages, due } = plan.hasWork
+    ? await carryOut(ports, operator, spec, start, hasOther ? undefined : plan)
+    : { ...plan, due: undefined };
+  if (plan.hasWork || isBehind) operator.finished?.(due);
   // A scheduled run must alert somebody.
-  if (plan.outages.length > 0 && !plan.hasWork && !options.isPreview)
-    throw new CodedError("ETCD_OUTAGE_NEAR", plan.outages.join("\n"));
+  if (outages.length > 0) throw new CodedError("ETCD_OUTAGE_NEAR", outages.join("\n"));
   return plan.hasWork || isBehind;
+}
+
+/** The warnings follow the plan, where a terminal shows them next to the question. */
+async function showPlan(ports: UpdatePorts, spec: EtcdSpec, start: Start, isReadOnly: boolean): Promise<UpdatePlan> {
+  const reading = { lock: start.lock, put: () => Promise.reject(new Error("a preview must not write")) };
+  const warnings: string[] = [];
+  const report = overriding(ports.report, { warn: (line) => void warnings.push(line) });
+  const lines = objectLines(spec, start.objects);
+  const own = { lines, hasWork: lines.length > 0 || !same(start.lock.spec, spec) };
+  const request = { spec, owner: GITOPS, state: start.record, isReadOnly, own };
+  return previewUpdate({ ...forEngine(viewOf(ports), spec, reading), report }, request).finally(() => {
+    for (const line of warnings) ports.report.warn(line);
+  });
+}
+
+async function carryOut(
+  ports: UpdatePorts,
+  operator: Operator,
+  spec: EtcdSpec,
+  start: Start,
+  plan: UpdatePlan | undefined,
+): Promise<Finish> {
+  const wasAsked = await operator.confirm();
+  ports.report.plan(["Updating:"]);
+  return withPipeline(ports, operator, spec, start, (guarded, pipeline) => {
+    const clock = overriding(guarded.clock, { paused: () => pipeline.pausedMs });
+    const piped = forEngine({ ...guarded, clock }, spec, pipeline);
+    return runUpdate(piped, { spec, owner: GITOPS }, applierOf(spec, pipeline), wasAsked ? undefined : plan);
+  });
 }
 
 /** If the lock is not recorded yet, objects removed from it may still exist, and a plan must not rely on them. */

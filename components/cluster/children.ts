@@ -20,6 +20,7 @@ import { Protection } from "../options/protection";
 import { connectionOf, providerRef } from "../resources/connection";
 import { type ChildContext, Identity, type IdentityArgs, Membership, Rollout } from "../resources/dynamic";
 import { type ComingObject, declareObject, kubernetesResource } from "../resources/kubernetes-resource";
+import { failIfOutageIsNear } from "../resources/near-outages";
 import type { ObjectParent } from "../resources/object-parent";
 import { findOwner } from "../resources/own-state";
 import { ResourceGroup } from "../resources/resource-group";
@@ -33,7 +34,6 @@ import { withForceOnConflict } from "./force-on-conflict";
 import { mayWait } from "./left-out";
 import { declareMigration } from "./migration";
 import { declareMonitoring } from "./monitoring";
-import { failIfOutageIsNear } from "./near-outages";
 import { unprotectIfMoved, unprotectIfReplaced } from "./replaceable";
 import { existingWorkload, requireRollout, withOwner, workloadArgs } from "./workload";
 

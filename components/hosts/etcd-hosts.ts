@@ -13,6 +13,7 @@ import { keptChildren, settledMark } from "../options/previously-protected";
 import { protectOf } from "../options/protect-option";
 import { dependingOn } from "../resources/depending-on";
 import { HostRollout, Identity } from "../resources/dynamic";
+import { failIfOutageIsNear } from "../resources/near-outages";
 import { findOwner } from "../resources/own-state";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
@@ -115,6 +116,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
         leaves,
         formerLeaves,
         ownServer,
+        issuedWith: hosts.shape.own && (hosts.shape.own.ca ? "tls.ca" : "caKey"),
         rootPassword: handedPassword(name, rootPassword),
         adopting: keys.adopt ? mapInput(access, ({ adopt }) => (adopt === true ? adopting : undefined)) : undefined,
         ca,
@@ -132,6 +134,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
         ...protection,
       },
     );
+    failIfOutageIsNear(rollout);
     this.endpoints = dependingOn(
       mapInput(hosts.real, (real) => endpointsOf(real.spec)),
       [rollout],

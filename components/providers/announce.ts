@@ -1,18 +1,19 @@
-import { type Findings, type PlanReport, printWarnings } from "../../engine";
+import { type Findings, type Named, type Ports, warnOfOtherUpdate } from "../../engine";
 import type { CommonInputs } from "./base";
 import type { Session } from "./session";
 
-/**
- * Prints the warnings about a resource's steps. In an update, also tells the status line which steps are coming.
- * `lockouts`: those of the whole update, if an earlier resource has already warned about some.
- */
+/** In an update, tells the status line which steps are coming, and who loses access in the whole update. */
 export function announce(
-  { report }: { report: PlanReport },
   { command }: Session,
   { resourceUrn, dryRun }: CommonInputs,
-  findings: Pick<Findings, "steps" | "warnings" | "lockouts">,
-  lockouts: Findings["lockouts"] = findings.lockouts,
+  { steps, lockouts }: Pick<Findings, "steps" | "lockouts">,
 ): void {
-  printWarnings(report, findings, dryRun);
-  if (!dryRun) command.logOf(resourceUrn)?.predict(findings.steps, lockouts);
+  if (!dryRun) command.logOf(resourceUrn)?.predict(steps, lockouts);
+}
+
+/** Several resources check the cluster, but a preview warns once. */
+export async function announceOtherUpdate(ports: Ports, cluster: Named, session: Session): Promise<void> {
+  if (session.hasReadLease) return;
+  session.hasReadLease = true;
+  await warnOfOtherUpdate(ports, cluster);
 }

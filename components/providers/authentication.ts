@@ -1,4 +1,4 @@
-import { hasUnknown, pathName, same } from "../../config";
+import { hasUnknown, pathName } from "../../config";
 import {
   accountStep,
   Cluster,
@@ -8,6 +8,7 @@ import {
   Refusal,
   recordedText,
   reportUsers,
+  reportUsersOfConfig,
   type SecretVersions,
   settleAccounts,
   UNKNOWN_USER_STEPS,
@@ -69,9 +70,7 @@ async function checkConfigOnly(
   olds: Partial<AuthenticationInputs>,
   { spec }: AuthenticationInputs,
 ): Promise<object> {
-  const dropped = droppedUsers(olds.spec?.auth, spec.auth);
-  if (dropped.length > 0) report.warn(`this update deletes etcd users: ${dropped.join(", ")}`);
-  return { plan: same(olds.spec?.auth, spec.auth) ? [] : [UNKNOWN_USER_STEPS], secrets: olds.secrets };
+  return { plan: reportUsersOfConfig(report, olds.spec, spec) ? [UNKNOWN_USER_STEPS] : [], secrets: olds.secrets };
 }
 
 function passwordText(user: string): string {

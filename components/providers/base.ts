@@ -12,6 +12,7 @@ import {
   type RecordedObjects,
   Refusal,
   tolerate,
+  viewOf,
 } from "../../engine";
 import { appliesNothing } from "../state/cli-command";
 import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
@@ -45,11 +46,6 @@ export interface Viewing {
   checked?(): void;
   /** Returns the ports with a fresh read cache (`Memory`), like the ports that a check gets. */
   view?(): this;
-}
-
-/** Returns the ports with a fresh read cache, if they support one. */
-export function viewOf<P>(ports: P): P {
-  return (ports as { view?(): P } | undefined)?.view?.() ?? ports;
 }
 
 /** The resource-specific part of a dynamic provider. `P` is the type of the ports that it needs. */

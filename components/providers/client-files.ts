@@ -43,11 +43,11 @@ async function predictFiles(
   ports: ProviderPorts,
   olds: Partial<FilesInputs>,
   news: FilesInputs,
-  { predictedOutputs, whole }: Session,
+  { renewals, whole }: Session,
   unseen: Files = COMING,
 ): Promise<Files> {
   if (olds.certificate && changesCaAtOnce(whole?.steps ?? [])) ports.report.warn(lateCopy(news.alias));
-  if (!predictedOutputs || predictedOutputs.issued.includes(news.alias)) return COMING;
+  if (!renewals || renewals.issued.includes(news.alias)) return COMING;
   return filesOf(await new Cluster(ports, news.spec).secret(secretOf(news))) ?? unseen;
 }
 

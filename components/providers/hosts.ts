@@ -7,25 +7,23 @@ import {
   carryOutHosts,
   costOf,
   destroyHosts,
-  dueOnHosts,
   type EarlierHosts,
+  finishUpdate,
+  type HandedCertificates,
   type HandedLeaf,
   type HostsPorts,
   type HostsRequest,
   previewHosts,
   Refusal,
-  readBundle,
-  summarizePlan,
-  summaryLines,
+  reportPlan,
+  reportStatus,
   tolerate,
   unknownCost,
-  verifyMembership,
-  warnOfKnownBugs,
 } from "../../engine";
 import { Memory, openHosts } from "../../engine/adapters";
-import type { LastOperation } from "../state/outputs";
+import { type LastOperation, type NearOutages, nearOutagesOutput } from "../state/outputs";
 import { holder } from "./access";
-import { announce } from "./announce";
+import { announce, announceOtherUpdate } from "./announce";
 import {
   type AwaitingInputs,
   claimOf,
@@ -38,7 +36,6 @@ import {
 } from "./base";
 import { endWithEngine } from "./engine-connection";
 import { keepVersion, type VersionInputs } from "./hosts-version";
-import { warnOfOtherUpdate } from "./other-update";
 import { EngineReport } from "./report";
 import type { Session } from "./session";
 import { awaitValidity } from "./validity";
@@ -53,6 +50,8 @@ interface HostsInputs extends AwaitingInputs, VersionInputs {
   formerLeaves?: HandedLeaf[];
   /** See `HostsRequest`. `check` removes it from the inputs. */
   ownServer?: LeafSpec;
+  /** See `HandedCertificates`. */
+  issuedWith?: HandedCertificates["issuedWith"];
   /** A Pulumi secret. */
   rootPassword?: string;
   /** See `HostsRequest`. `check` removes it from the inputs. */
@@ -62,8 +61,14 @@ interface HostsInputs extends AwaitingInputs, VersionInputs {
   plan?: string[];
   cost?: Cost;
   drift?: string[];
+  /** The outages among `drift`. */
+  near?: string[];
   /** The last value of `discardData` that was used. */
   discarded?: string;
+  /** Whether the supplied certificates have never been renewed. Absent in the state of earlier releases. */
+  hasFirstLeaves?: boolean | undefined;
+  /** An output: imminent outages that the last update found and did not prevent. */
+  outages?: NearOutages;
 }
 
 type Ports = HostsPorts & { report: EngineReport };
@@ -87,29 +92,45 @@ export const hostRollout: Methods<HostsInputs, Ports> = {
       ports.report.plan(missing);
       return version;
     }
-    if (news.dryRun && olds.spec) await warnOfOtherUpdate(ports, news.spec, session);
+    if (news.dryRun && olds.spec) await announceOtherUpdate(ports, news.spec, session);
     // A preview does not know the certificates that the update creates.
     const unknown = isUnknown([news.ca, news.leaves, news.formerLeaves]);
     if (unknown || !news.dryRun) await awaitNewCertificates(ports, olds, news);
-    const { operation, plan, drift, discards, ...found } = await previewHosts(
-      ports,
-      requestOf(olds, news),
-      earlierOf(olds),
-      unknown,
-    );
-    const page = summarizePlan(found, olds.spec, news.spec);
-    if (unknown && !discards) page.cost.mayBeMore = mayRun(olds, news);
-    announce(ports, session, news, page);
-    const isCopied = news.access.upload !== undefined;
-    await warnOfKnownBugs(new Cluster(ports, news.spec), { previous: olds.spec, steps: page.steps, isCopied });
-    if (news.dryRun) ports.report.plan(summaryLines(page, olds.spec, news.spec), page.steps);
+    const {
+      operation,
+      plan,
+      drift: troubles,
+      discards,
+      ...found
+    } = await previewHosts(ports, requestOf(olds, news), earlierOf(olds), unknown);
+    const cluster = new Cluster(ports, news.spec);
+    const isPartial = unknown && !discards && mayRun(olds, news);
+    const request = {
+      previous: olds.spec,
+      isPreview: news.dryRun === true,
+      isCopied: news.access.upload !== undefined,
+    };
+    const page = await reportPlan(cluster, { ...found, ...(isPartial && { isPartial }) }, request);
+    announce(session, news, page);
+    const hasWork = changesHosts(olds, {
+      ...news,
+      plan,
+      discarded: discards ? news.access.discardData : news.discarded,
+    });
+    const hasFirstLeaves =
+      Boolean(news.spec.tls) && (!olds.spec?.tls || (olds.hasFirstLeaves && same(olds.leaves, news.leaves)));
+    const handed = unknown ? undefined : handedOf({ ...news, hasFirstLeaves });
+    const status = await reportStatus(cluster, { ...request, hasWork, handed });
+    const drift = [...troubles, ...status.drift, ...status.outages];
     return {
       ...version,
+      ...(hasFirstLeaves && !news.issuedWith && { hasFirstLeaves }),
       operation,
       plan,
       wholePlan: plan,
       cost: page.cost,
       ...(drift.length > 0 && { drift }),
+      ...(status.outages.length > 0 && { near: status.outages }),
       ...(discards && { discarded: news.access.discardData }),
     };
   },
@@ -122,7 +143,9 @@ export const hostRollout: Methods<HostsInputs, Ports> = {
     keptVersion: olds.keptVersion,
   }),
 
-  diff: (olds, news) => changesHosts(olds, news) || !same(olds.access, news.access) || news.drift !== undefined,
+  // An outage that was recorded must not outlive its cause.
+  diff: (olds, news) =>
+    changesHosts(olds, news) || !same(olds.access, news.access) || (news.drift ?? olds.outages) !== undefined,
 
   isLast: () => true,
 
@@ -130,19 +153,19 @@ export const hostRollout: Methods<HostsInputs, Ports> = {
     const ports = withPrevious(own, olds, news, session);
     // New access settings must reach the state even if members are down, because a destroy uses the stored ones.
     if (goneHosts(news).length > 0 || (!same(olds.access, news.access) && !changesHosts(olds, news)))
-      return { ...olds, ...news };
+      return { ...olds, ...news, near: undefined, outages: nearOutagesOutput(news.near ?? [], ports.clock.machine()) };
     const outcome = await carryOutHosts(
       ports,
       { ...requestOf(olds, news), holder, planned: news.operation },
       earlierOf(olds),
     );
-    const cluster = new Cluster(ports, news.spec);
-    const { endpoints, members } = await verifyMembership(cluster);
-    const caBundle = news.spec.tls?.pauseCAChange ? await readBundle(cluster) : undefined;
-    const certificates = [news.ca ?? "", ...Object.values(news.leaves ?? {}).map(({ certificate }) => certificate)];
-    session.command.logOf(news.resourceUrn)?.setDue(dueOnHosts(certificates, news.spec.tls?.pauseCAChange));
+    const request = { previous: olds.spec, hadSteps: outcome.steps.length > 0, handed: handedOf(news) };
+    const { facts, due, outages } = await finishUpdate(new Cluster(ports, news.spec), request);
+    const { endpoints, members } = facts;
+    const caBundle = news.spec.tls?.pauseCAChange ? facts.caBundle : undefined;
+    session.command.logOf(news.resourceUrn)?.setDue(due);
     const last = { ...outcome, completedAt: new Date(ports.clock.now()).toISOString() } satisfies LastOperation;
-    return { ...last, endpoints, members, caBundle };
+    return { ...last, endpoints, members, caBundle, outages: nearOutagesOutput(outages, ports.clock.machine()) };
   },
 
   delete: (ports, { spec, owner }) => destroyHosts(ports, spec, { owner }, holder),
@@ -218,6 +241,10 @@ function requestOf(
     discardData: access.discardData,
     discarded: olds.discarded,
   };
+}
+
+function handedOf({ ca, leaves = {}, formerLeaves = [], issuedWith, hasFirstLeaves }: HostsInputs): HandedCertificates {
+  return { ca, leaves, issuedWith, renewsOldServer: formerLeaves.length > 0, isFirst: hasFirstLeaves };
 }
 
 function earlierOf({ spec, ca }: Partial<HostsInputs>): EarlierHosts | undefined {

@@ -9,6 +9,7 @@ import {
   tolerate,
 } from "../../engine";
 import { renderServices } from "../../manifests";
+import { announceOtherUpdate } from "./announce";
 import { authentication } from "./authentication";
 import type { AwaitingInputs } from "./base";
 import { type CommonInputs, provider } from "./base";
@@ -20,7 +21,6 @@ import { issuerSecret } from "./issuer-secret";
 import { leafSecret } from "./leaf-secret";
 import { membership } from "./membership";
 import { migration } from "./migration";
-import { warnOfOtherUpdate } from "./other-update";
 import type { ProviderPorts } from "./ports";
 import { aroundChecks, forReaders, type KubeMethods } from "./read-only";
 import { rollout } from "./rollout";
@@ -64,7 +64,7 @@ function withLabelling(ports: ProviderPorts, inputs: CommonInputs, session: Sess
  */
 function withClusterChecks<I extends AwaitingInputs>(methods: KubeMethods<I>): KubeMethods<I> {
   return aroundChecks(methods, (check) => async (ports, olds, news, session) => {
-    const warned = news.dryRun && warnOfOtherUpdate(ports, news.spec, session);
+    const warned = news.dryRun && announceOtherUpdate(ports, news.spec, session);
     const demanded = early(assertReachableCluster(ports, olds, news));
     const found = early(check(ports, olds, news, session));
     await warned;

@@ -12,9 +12,9 @@ import {
   type RolloutRequest,
   readPodDefaults,
   recordedText,
+  renewalsOf,
+  reportPlan,
   runRollout,
-  summarizePlan,
-  summaryLines,
   unknownCost,
   warnOfKnownBugs,
   withLiveBackupClaim,
@@ -29,7 +29,6 @@ import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites,
 import { isReconnected } from "./connection";
 import { type LastRun, lastRun } from "./last-run";
 import type { ProviderPorts } from "./ports";
-import { predict } from "./predicted-outputs";
 import type { KubeMethods } from "./read-only";
 import { oldDependenciesRefusal } from "./replacements";
 import type { Session } from "./session";
@@ -162,14 +161,16 @@ async function checkPlan(
     request,
     previous,
   );
-  const summary = summarizePlan(joinHalves(firstHalf, found), last, news.spec);
+  const whole = joinHalves(firstHalf, found);
+  const left = { steps: found.steps, lockouts: whole.lockouts?.slice(firstHalf?.lockouts?.length) };
+  const summary = await reportPlan(cluster, whole, {
+    previous: last,
+    isPreview: news.dryRun,
+    sketch: news.sketch,
+    left,
+  });
   session.whole = { ...summary, tokens, startsOver: startsOver !== undefined };
-  // In an update, TrustBundle has already warned about its own steps.
-  const own = { steps: found.steps, lockouts: summary.lockouts?.slice(firstHalf?.lockouts?.length) };
-  announce(ports, session, news, news.dryRun ? summary : { ...summary, ...own }, summary.lockouts);
-  await warnOfKnownBugs(cluster, { previous: last, steps: summary.steps });
-  // An update reports its steps one by one, so only a preview prints the plan.
-  if (news.dryRun) ports.report.plan(summaryLines(summary, last, news.spec, news.sketch), summary.steps);
+  announce(session, news, { steps: found.steps, lockouts: whole.lockouts });
   session.previewsRestarts = news.dryRun && summary.cost.restarts > 0;
   const getsNewTemplate = summary.steps.some(({ kind }) => kind === "template" || kind === "start-over");
   // `holdsServer`: a CA rotation is paused, so the members keep serving their old server certificate.
@@ -191,7 +192,7 @@ async function checkPlan(
   };
   // The rest is for previews only: let later resources predict their outputs.
   if (!news.dryRun) return inputs;
-  session.predictedOutputs = predict(olds, news, summary.steps, trustRevision);
+  session.renewals = renewalsOf(olds, news, summary.steps, trustRevision);
   session.onlyReconnects = isReconnected(olds, news) && !differs(olds, { ...news, ...inputs });
   return { ...inputs, trustRevision };
 }

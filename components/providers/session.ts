@@ -1,8 +1,16 @@
 import type { EtcdSpec } from "../../config";
-import type { Findings, HostsPorts, KubePorts, Named, RecordedObjects, TokenWork, UpdateRecord } from "../../engine";
+import type {
+  ComingRenewals,
+  Findings,
+  HostsPorts,
+  KubePorts,
+  Named,
+  RecordedObjects,
+  TokenWork,
+  UpdateRecord,
+} from "../../engine";
 import type { Memory } from "../../engine/adapters";
 import type { Connection } from "./connection";
-import type { PredictedOutputs } from "./predicted-outputs";
 import { componentOf, UpdateLog } from "./update-log";
 
 /** The inputs that distinguish the clusters of a program. */
@@ -48,7 +56,7 @@ export interface Session {
   /** Whether the preview has restarts. Only then does it show the duration of the last operation. */
   previewsRestarts?: boolean;
   /** Only in a preview that has a plan. */
-  predictedOutputs?: PredictedOutputs;
+  renewals?: ComingRenewals;
   /** Only in a preview: whether the update only stores new credentials. */
   onlyReconnects?: boolean;
 }

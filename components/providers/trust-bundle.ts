@@ -1,13 +1,14 @@
-import { same, trustBundleName } from "../../config";
+import { trustBundleName } from "../../config";
 import {
+  assumedTrust,
   awaitOwnIssuer,
   Cluster,
-  early,
   extendTrust,
   idleFindings,
   isTrustDue,
   markInstance,
-  previewTrust,
+  previewFirstHalf,
+  printWarnings,
   readBundle,
   releaseTrustBundle,
   type TrustRequest,
@@ -54,33 +55,21 @@ export const trustBundle: KubeMethods<TrustInputs> = {
     if ((await pendingPrerequisites(ports, news)).length > 0) return { present: false };
     if (!news.dryRun) await awaitOwnIssuer(new Cluster(ports, news.spec));
     await awaitValidity(ports, { news: [news.ca], olds: [olds.ca], key: "tls.ca.generation", dryRun: news.dryRun });
-    const bundle = early(readBundle({ ports, spec: news.spec }));
-    const { plan, settled, unfinished, isProvisional, ...part } = await previewTrust(
-      ports,
-      await requestOf(ports, olds, news, session),
-    );
-    const present = (await bundle) !== undefined;
-    const found = { present, unfinished, expected: isProvisional ? olds.expected : settled && trustRevision(settled) };
-    const isDue = isTrustDue(olds, { ...news, ...found, isProvisional });
-    const idle = { ...idleFindings(part), isIdle: true };
-    const { lockouts } = isDue ? part : idle;
-    session.firstHalf = isDue ? { ...part, previous: olds.spec } : idle;
+    const request = await requestOf(ports, olds, news, session);
+    const { plan, isDue, facts, ...part } = await previewFirstHalf(ports, request, olds, news.ca);
+    session.firstHalf = isDue ? { ...part, previous: olds.spec } : { ...idleFindings(part), isIdle: true };
     // An update runs these steps before it checks Rollout, whose warning would come too late.
-    if (!news.dryRun) announce(ports, session, news, { steps: isDue ? part.steps : [], lockouts }, []);
-    return {
-      plan: isDue ? plan : [],
-      ...found,
-      ...(isProvisional && (isDue || olds.isProvisional) && { isProvisional }),
-    };
+    if (!news.dryRun) printWarnings(ports.report, { steps: part.steps, lockouts: part.lockouts }, false);
+    announce(session, news, { steps: part.steps, lockouts: [] });
+    const { present, unfinished, expected, isProvisional } = facts;
+    const storesProvisional = isProvisional && (isDue || olds.isProvisional);
+    return { plan, present, unfinished, expected, ...(storesProvisional && { isProvisional }) };
   },
 
   async checkReadOnly(ports, olds, news, session) {
-    // For a read-only account, Rollout plans both halves.
-    const present = (await readBundle({ ports, spec: news.spec })) !== undefined;
-    const unfinished = !same(olds.spec?.tls?.secrets, news.spec.tls?.secrets);
-    const found = { plan: [], present, unfinished, isProvisional: olds.isProvisional };
+    const found = await assumedTrust(new Cluster(ports, news.spec), olds);
     session.keepsTrust = !isTrustDue(olds, { ...news, ...found });
-    return found;
+    return { plan: [], ...found };
   },
 
   diff: isTrustDue,

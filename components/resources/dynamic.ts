@@ -355,6 +355,8 @@ export interface HostRolloutArgs {
   /** A Pulumi secret. */
   formerLeaves?: pulumi.Input<PemLeaf[]> | undefined;
   ownServer?: pulumi.Input<LeafSpec> | undefined;
+  /** The argument with which the program issues the certificates itself. */
+  issuedWith?: "tls.ca" | "caKey" | undefined;
   /** A Pulumi secret. */
   rootPassword?: pulumi.Input<string> | undefined;
   /** Only with `adopt: true`. */
@@ -367,7 +369,13 @@ export class HostRollout extends RolloutResource {
   declare readonly members: pulumi.Output<Member[]>;
 
   constructor(name: string, args: HostRolloutArgs, opts: DynamicOptions) {
-    const outputs = { ...ROLLOUT_OUTPUTS, endpoints: undefined, members: undefined, caBundle: undefined };
+    const outputs = {
+      ...ROLLOUT_OUTPUTS,
+      endpoints: undefined,
+      members: undefined,
+      caBundle: undefined,
+      outages: undefined,
+    };
     super("hosts", "HostRollout", name, { ...args, ...outputs }, { ...opts, hideDiffs: ["cost"] });
   }
 
@@ -382,5 +390,9 @@ export class HostRollout extends RolloutResource {
   /** Only with `tls.pauseCAChange`: the CAs that members accept, PEM. */
   get caBundle(): pulumi.Output<string> {
     return this.output("caBundle");
+  }
+
+  get outages(): pulumi.Output<NearOutages | undefined> {
+    return this.output("outages");
   }
 }

@@ -3,10 +3,7 @@ export {
   assertCertificates,
   awaitCertificate,
   awaitCertificates,
-  checkMaterial,
-  checkNames,
   issueDeadlineMs,
-  purposesIn,
 } from "./issued";
 export { differs, withServedCa, writeOwnLeaf } from "./leaf-secret";
 export { lifetimeFault } from "./lifetime";
@@ -24,6 +21,16 @@ export {
   releaseSecret,
   releaseTrustBundle,
 } from "./release";
+export {
+  checkMaterial,
+  checkNames,
+  gatewayFault,
+  type LeafFault,
+  leafFault,
+  purposesIn,
+  requestFault,
+  unfitFor,
+} from "./rules";
 export { awaitServing, notServing, refreshApplications, refreshMounts } from "./served";
 export {
   type CertificateObject,

@@ -1,17 +1,9 @@
-import {
-  canonicalIp,
-  certificateName,
-  type EtcdSpec,
-  type IssuerRef,
-  type LeafSpec,
-  ownCertificates,
-  terms,
-} from "../../config";
+import { certificateName, type EtcdSpec, type IssuerRef, type LeafSpec, ownCertificates, terms } from "../../config";
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import { FatalError, type KubeCluster, readBundle } from "../cluster";
 import type { SecretMaterial } from "../ports";
-import { certificatesOf, chainFault, matchesKey, type Purpose, purposesOf, subjectAltNames } from "../x509";
 import { awaitOwnClock } from "./own-clock";
+import { checkMaterial, purposesIn } from "./rules";
 import { type CertificateObject, explain, failureMark, notIssued, throwIfFailed } from "./status";
 
 /**
@@ -119,58 +111,4 @@ function wrongIssuer(secret: KubeObject, ref: IssuerRef): string | undefined {
   if (name === ref.name && kind === ref.kind) return undefined;
   if (name === undefined) return "it names no issuer, so cert-manager has not written it";
   return `still issued by ${kind} ${name}, not by ${ref.kind} ${ref.name}`;
-}
-
-/**
- * The purposes of a certificate. Several aliases can share one Secret, or one directory on a host. The certificate then
- * needs the purposes of all of them.
- */
-export function purposesIn({ tls }: Pick<EtcdSpec, "tls">, { alias, secretName }: LeafSpec): Purpose[] {
-  const sharing = (tls?.certificates ?? []).filter((other) => other.secretName === secretName);
-  return purposesOf(alias, ...sharing.map((other) => other.alias));
-}
-
-/** Why members that trust `bundle` cannot use a certificate; `undefined` if they can. */
-export function checkMaterial(
-  material: SecretMaterial,
-  asked: LeafSpec,
-  bundle: string,
-  now: number,
-  purposes = purposesOf(asked.alias),
-): string | undefined {
-  const [leaf] = certificatesOf(material.certificate);
-  if (!leaf) return "no certificate in tls.crt";
-  if (!matchesKey(material.certificate, material.key)) return "the certificate does not match its key";
-  const lacks = checkNames(material, asked);
-  if (lacks) return lacks;
-  if (Date.parse(leaf.validTo) < now) return `the certificate expired on ${leaf.validTo}`;
-  if (Date.parse(leaf.validFrom) > now) return `the certificate is not valid before ${leaf.validFrom}`;
-  const fault = chainFault(material.certificate, bundle, { now, purposes });
-  if (!fault) return undefined;
-  return fault.unknown
-    ? `the certificate does not chain to the trust bundle of the members: ${fault.why}`
-    : `etcd refuses the certificate's chain: ${fault.why}`;
-}
-
-/**
- * Names that the spec requests and the certificate lacks, for example because it was issued for an older spec;
- * `undefined` if there are none.
- */
-export function checkNames(material: SecretMaterial, asked: LeafSpec): string | undefined {
-  const names = subjectAltNames(material.certificate);
-  const missing = missingNames(new Set(names), asked);
-  return missing.length > 0 ? `the certificate lacks ${missing.join(", ")}` : undefined;
-}
-
-function missingNames(names: Set<string>, asked: LeafSpec): string[] {
-  const has = (prefix: string, value: string) => names.has(`${prefix}:${value}`);
-  const ips = new Set(
-    [...names].flatMap((name) => (name.startsWith("IP Address:") ? [canonicalIp(name.slice(11))] : [])),
-  );
-  return [
-    ...asked.dnsNames.filter((name) => !has("DNS", name)),
-    ...asked.ipAddresses.filter((ip) => !ips.has(canonicalIp(ip))),
-    ...asked.uris.filter((uri) => !has("URI", uri)),
-    ...asked.emailAddresses.filter((email) => !has("email", email)),
-  ];
 }

@@ -1,4 +1,3 @@
-import { certificatesOf, endOf } from "../x509";
 import { holdsUntil, type LeafTerm, moment, type TrustExpiry, trustExpiryNote } from "./trust-expiry";
 
 /* The last line of an update: when the next one is due. */
@@ -17,14 +16,4 @@ export function dueSentence(leaves: LeafTerm[], now: number): string | undefined
 function deadline({ at, from = 0 }: TrustExpiry, now: number): string {
   if (at <= now) return "The next update is due now, and its preview says why.";
   return `The next update is due ${from > now ? `between ${moment(from)} and` : "before"} ${moment(at)}.`;
-}
-
-/** `installed`: the certificates and CAs on the hosts, PEM. Only updates replace them. */
-export function dueOnHosts(installed: string[], isPaused = false): string {
-  const ends = installed.flatMap((pem) => certificatesOf(pem)).map(endOf);
-  if (ends.length === 0) return NEVER;
-  const due = `The next update is due before ${moment(Math.min(...ends))}, when the first certificate expires.`;
-  return isPaused
-    ? `${due} While a CA rotation is paused, the old CA or its server certificate may expire sooner.`
-    : due;
 }

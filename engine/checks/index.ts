@@ -3,7 +3,7 @@ export { backupNote, lastBackup } from "./backup";
 export { copyProblems, lowerQuotaProblems } from "./capacity";
 export { clockSkew, lateClockProblem } from "./clock-skew";
 export { deletedObjects, supportingObjectsOf } from "./deleted-objects";
-export { dueOnHosts, dueSentence } from "./due";
+export { dueSentence } from "./due";
 export {
   type ExistingObject,
   type ExistingObjects,
@@ -46,7 +46,7 @@ export { placementWarnings } from "./placement";
 export { checkPolicy, checkPreviousPolicy, readPolicy } from "./placement-policy";
 export { checkPodObjects } from "./pod-objects";
 export { admittedMemberPod, tryPods } from "./pods";
-export { predictTrustExpiry } from "./predicted-trust-expiry";
+export { keptTerms, predictTrustExpiry, type Renewals } from "./predicted-trust-expiry";
 export { awaitPrerequisites, checkPrerequisites, isNeededLater, missingPrerequisites } from "./prerequisites";
 export { checkReplacement } from "./replacement";
 export { checkRestoreSource } from "./snapshot-place";
@@ -61,4 +61,4 @@ export {
   WARN_MS,
   withCopies,
 } from "./trust-expiry";
-export { readableLifetimes, readCertificateLifetimes, trustOutputs } from "./trust-outputs";
+export { readableLifetimes, readCertificateLifetimes, type TrustOutputs, termOf, trustOutputs } from "./trust-outputs";

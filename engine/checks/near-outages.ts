@@ -1,4 +1,4 @@
-import { certificateSource, type EtcdSpec, heldSecretName, keyName, leafPath } from "../../config";
+import { type EtcdSpec, heldSecretName, keyName, leafPath } from "../../config";
 import { type LeafTerm, moment, TOO_SHORT_MS, WARN_MS } from "./trust-expiry";
 
 /** A daily job may get no second attempt within this time. */
@@ -34,11 +34,11 @@ function endingLeaf(spec: EtcdSpec, term: LeafTerm, now: number): string | undef
   const isLate = left < (ends - begins) / 4;
   if (isHeld)
     return isLate
-      ? `${keyName("tls.pauseCAChange")}: the server certificate in Secret ${heldSecretName(spec)} ${expires(ends, now)}, and the old CA issues no other. Move the clients to the new CA, and remove the key`
+      ? `${keyName("tls.pauseCAChange")}: the server certificate ${spec.hosts ? "of the old CA" : `in Secret ${heldSecretName(spec)}`} ${expires(ends, now)}, and the old CA issues no other. Move the clients to the new CA, and remove the key`
       : undefined;
-  const given = spec.tls?.secrets?.[alias as "server"];
-  if (!given || !(isLate || (isFirst && left < LAST_CHANCE_MS))) return undefined;
-  return `${keyName("tls.secrets")}.${alias}: the certificate in Secret ${given} ${expires(ends, now)}. Put a renewed one there, and run an update`;
+  const { supplied } = term;
+  if (!supplied || !(isLate || (isFirst && left < LAST_CHANCE_MS))) return undefined;
+  return `${supplied.path}: ${supplied.what} ${expires(ends, now)}. ${supplied.fix}, and run an update`;
 }
 
 function endingCa(spec: EtcdSpec, term: LeafTerm, now: number): string | undefined {
@@ -48,7 +48,7 @@ function endingCa(spec: EtcdSpec, term: LeafTerm, now: number): string | undefin
   if (intermediate && caEnds > ends) return undefined;
   const { exchangedFrom, renewal: next } = renewal?.by ?? {};
   const isRenewed = exchangedFrom !== undefined || (next && next.at < caEnds && !isOverdue(next.at, caEnds, now));
-  if (isRenewed || (certificateSource(spec.tls!) === "ca" && !isHeld)) return undefined;
+  if (isRenewed || (term.hasOwnCa && !isHeld)) return undefined;
   const when = expires(caEnds, now);
   if (isHeld)
     return `${keyName("tls.pauseCAChange")}: the old CA ${when}. Move the clients to the new CA, and remove the key`;

@@ -4,22 +4,27 @@ import { declaredWorkloads, readOnce } from "../applications";
 import type { KubeCluster } from "../cluster";
 import { holdsUntil, type LeafTerm } from "./trust-expiry";
 
-interface Renewals {
+export interface Renewals {
+  /** The certificates that will be new. */
   issued: LeafAlias[];
+  /** The applications that will have restarted. */
   restarted: string[];
+}
+
+/** The terms that an update leaves as they are. */
+export function keptTerms(terms: LeafTerm[], { issued, restarted }: Renewals): LeafTerm[] {
+  return terms.filter(({ alias, loaded }) => !issued.includes(alias) && !(loaded && restarted.includes(loaded.by)));
 }
 
 /** `trustHoldsUntil` after an update that keeps the CAs; undefined if that depends on a certificate that is yet to be issued. */
 export function predictTrustExpiry(
   { spec, ports }: KubeCluster,
   terms: LeafTerm[],
-  { issued, restarted }: Renewals,
+  renewals: Renewals,
 ): string | undefined {
   const current = holdsUntil(terms)?.at;
-  const kept = terms.filter(
-    ({ alias, loaded, isHeld }) => !issued.includes(alias) && !isHeld && !(loaded && restarted.includes(loaded.by)),
-  );
-  const coming = issued.map((alias) => shortestTerms(spec, alias, terms, ports.clock.now()));
+  const kept = keptTerms(terms, renewals).filter(({ isHeld }) => !isHeld);
+  const coming = renewals.issued.map((alias) => shortestTerms(spec, alias, terms, ports.clock.now()));
   if (current === undefined || coming.includes(undefined)) return undefined;
   const stays = holdsUntil([...kept, ...coming.flatMap((each) => each ?? [])])?.at === current;
   return stays ? new Date(current).toISOString() : undefined;

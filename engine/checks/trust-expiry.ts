@@ -24,7 +24,11 @@ export interface LeafTerm {
   alias: LeafAlias;
   begins?: number;
   ends: number;
-  /** For a copy of `tls.secrets`: whether it has not been renewed since the copy was created. */
+  /** Present if somebody else must renew it: the key or argument that names it, its description, and how to renew it. */
+  supplied?: { path: string; what: string; fix: string };
+  /** Whether updates renew its CA, as they do for `tls.ca`. */
+  hasOwnCa?: true;
+  /** For a supplied certificate: whether it has never been renewed. */
   isFirst?: boolean;
   /** When the first CA certificate in its chain expires; absent if it does not chain to a CA in the trust bundle. */
   caEnds?: number;

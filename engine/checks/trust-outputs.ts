@@ -1,4 +1,5 @@
 import {
+  type Alias,
   certificateName,
   certificateOf,
   type EtcdSpec,
@@ -37,12 +38,9 @@ export interface TrustOutputs {
 }
 
 /** Reads the outputs. If something is forbidden or damaged, the update does not fail: the outputs contain the error. */
-export async function trustOutputs(
-  cluster: KubeCluster,
-  read: Promise<LeafTerm[]> = readCertificateLifetimes(cluster),
-): Promise<TrustOutputs> {
+export async function trustOutputs(cluster: KubeCluster): Promise<TrustOutputs> {
   try {
-    return outputsOf(await read);
+    return outputsOf(await readCertificateLifetimes(cluster));
   } catch (error) {
     return { trustHoldsUntil: "", trust: [`not known: ${expected(error, "forbidden", "invalid").message}`] };
   }
@@ -57,11 +55,8 @@ function outputsOf(leaves: LeafTerm[]): TrustOutputs {
 }
 
 /** Empty if something is forbidden or damaged. */
-export async function readableLifetimes(
-  cluster: KubeCluster,
-  read: Promise<LeafTerm[]> = readCertificateLifetimes(cluster),
-): Promise<LeafTerm[]> {
-  return (await read.catch(tolerate("forbidden", "invalid"))) ?? [];
+export async function readableLifetimes(cluster: KubeCluster): Promise<LeafTerm[]> {
+  return (await readCertificateLifetimes(cluster).catch(tolerate("forbidden", "invalid"))) ?? [];
 }
 
 /** Reads the lifetime of every certificate, its current CA, and the CA that will sign its replacement. */
@@ -116,22 +111,41 @@ async function readLeaf(
   const { spec } = cluster;
   const signer = issuerRef && early(caOf(issuerRef));
   const material = await cluster.secret(secretName);
-  const [leaf] = certificatesOf(material?.certificate ?? "");
-  if (!material || !leaf) return undefined;
-  const ca = firstEndingCa(material.certificate, bundle, cluster.ports.clock.now());
-  const renewal = issuerRef && (await renewalOf(cluster, certificateName(spec, alias), Date.parse(leaf.validFrom)));
+  const now = cluster.ports.clock.now();
+  const term = termOf(alias, material?.certificate ?? "", bundle, now, renewalAdvice(spec, secretName));
+  if (!term) return undefined;
+  const renewal = issuerRef && (await renewalOf(cluster, certificateName(spec, alias), term.begins));
+  const given = spec.tls?.secrets?.[alias as Alias];
+  const [path, what] = [keyName(`tls.secrets.${alias}`), `the certificate in Secret ${given}`];
+  return {
+    ...term,
+    ...(given && {
+      supplied: { path, what, fix: "Put a renewed one there" },
+      isFirst: await isFirstContent(cluster, secretName, term.begins),
+    }),
+    ...(spec.tls?.ca && { hasOwnCa: true }),
+    ...(secretName === heldSecretName(spec) && { isHeld: true }),
+    ...(signer && renewal && { renewal: { ...renewal, by: await signer } }),
+  };
+}
+
+/** The dates of a certificate with its chain (PEM); undefined if there is none. `fix`: how to replace an intermediate. */
+export function termOf(
+  alias: LeafAlias,
+  chain: string,
+  bundle: string,
+  now: number,
+  fix: string,
+): (LeafTerm & { begins: number }) | undefined {
+  const [leaf] = certificatesOf(chain);
+  if (!leaf) return undefined;
+  const ca = firstEndingCa(chain, bundle, now);
   return {
     alias,
     begins: Date.parse(leaf.validFrom),
     ends: Date.parse(leaf.validTo),
-    ...(spec.tls?.secrets && { isFirst: await isFirstContent(cluster, secretName, Date.parse(leaf.validFrom)) }),
-    ...(secretName === heldSecretName(spec) && { isHeld: true }),
     ...(ca && { caEnds: endOf(ca) }),
-    ...(ca &&
-      !isAmong(ca, bundle) && {
-        intermediate: { subject: inOneLine(ca.subject), fix: renewalAdvice(spec, secretName) },
-      }),
-    ...(signer && renewal && { renewal: { ...renewal, by: await signer } }),
+    ...(ca && !isAmong(ca, bundle) && { intermediate: { subject: inOneLine(ca.subject), fix } }),
   };
 }
 

@@ -1,8 +1,15 @@
 import { type CodedProblem, certificateOf, type EtcdSpec, keyName, type LeafSpec, ownMemberName } from "../../config";
-import { checkMaterial, connectionProblems, purposesIn, rootWarnings, type TrustChange } from "../certificates";
+import {
+  connectionProblems,
+  gatewayFault,
+  type LeafFault,
+  leafFault,
+  rootWarnings,
+  type TrustChange,
+} from "../certificates";
 import { type Cluster, readBundle, refuse } from "../cluster";
 import { ANY_FAILURE, type HostsPorts, tolerate } from "../ports";
-import { certificatesOf, coversName, offerOf, unadmitted, unservableKey } from "../x509";
+import { certificatesOf, coversName, offerOf } from "../x509";
 import type { HandedLeaf, HandedTls } from "./tls";
 
 /** Problems of the certificates that the program passes. The messages never quote them. */
@@ -33,7 +40,8 @@ export async function handedProblems(ports: HostsPorts, { spec, ca, leaves }: Ha
             fix: "Pass a certificate and its key, in PEM",
           },
         ];
-      if (!leafProblem(spec, asked, leaf, ca, now)) return [];
+      if (!leafProblem(spec, asked, leaf, ca, now))
+        return asked.alias === "server" ? lostGateway(ports, spec, leaf) : [];
       // Only missing names can be tolerated. Later checks report hosts that do not answer.
       const isUnusable = leafProblem(spec, { ...asked, dnsNames: [], ipAddresses: [] }, leaf, ca, now);
       const current = isUnusable
@@ -43,6 +51,15 @@ export async function handedProblems(ports: HostsPorts, { spec, ca, leaves }: Ha
       return fault ? [{ code: "ETCD_CERTIFICATE_UNUSABLE", path, ...fault }] : [];
     });
   return (await Promise.all(found)).flat();
+}
+
+/** A server certificate may lack client auth, unless it replaces one with which the gateway works. */
+async function lostGateway(ports: HostsPorts, spec: EtcdSpec, next: HandedLeaf): Promise<CodedProblem[]> {
+  const fault = gatewayFault(spec, next.certificate);
+  const current = fault && (await ports.certificates.leaf(spec, "server").catch(tolerate(...ANY_FAILURE)));
+  if (!fault || !current || namesOfLeaf(current).length === 0 || gatewayFault(spec, current.certificate)) return [];
+  const rule = `the certificate ${fault.why}`;
+  return [{ code: "ETCD_CERTIFICATE_UNUSABLE", path: "certificates.server", rule, fix: fault.fix }];
 }
 
 /**
@@ -81,9 +98,11 @@ export function leafProblem(
   ca: string,
   now: number,
 ): Pick<CodedProblem, "rule" | "fix"> | undefined {
-  const rule = wrongWith(leaf, asked, ca, now, purposesIn(spec, asked)) ?? unservableKey(spec, asked, leaf.certificate);
-  const fix = `Reissue it for the names of every host (hostSans), signed by the CA in \`ca\`. If that may not sign localhost and the loopback addresses, set ${keyName("tls.qualifiedNamesOnly")}`;
-  return rule === undefined ? unadmitted(spec, asked, leaf.certificate) : { rule, fix };
+  const fault = readableFault(spec, asked, leaf, ca, now);
+  if (!fault) return undefined;
+  const reissue = `Reissue it for the names of every host (hostSans), signed by the CA in \`ca\`. If that may not sign localhost and the loopback addresses, set ${keyName("tls.qualifiedNamesOnly")}`;
+  const fix = ["names", "untrusted", "chain"].includes(fault.kind) ? reissue : fault.fix;
+  return { rule: `the certificate ${fault.why}`, fix };
 }
 
 /**
@@ -107,13 +126,11 @@ export async function checkGivenCertificates(
   return rootWarnings({ ...change, casPath: "`ca`" });
 }
 
-type JudgedBy = Parameters<typeof checkMaterial> extends [unknown, ...infer Rest] ? Rest : never;
-
-function wrongWith(leaf: HandedLeaf, ...terms: JudgedBy) {
+function readableFault(...terms: Parameters<typeof leafFault>): LeafFault | undefined {
   try {
-    return checkMaterial(leaf, ...terms);
+    return leafFault(...terms);
   } catch {
     // The error could quote the certificate or key.
-    return "must have a readable certificate and private key, in PEM";
+    return { kind: "content", why: "or its private key is not readable", fix: "Pass both in PEM" };
   }
 }

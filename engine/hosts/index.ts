@@ -1,11 +1,12 @@
 export { close, type HostsRequest, type HostsWork, handOverLeaves, install, takeOwnership } from "./actions";
 export { checkHosts } from "./adoption";
 export { isForming } from "./bootstrap";
-export { endingChains, keptOldCa } from "./chains";
 export { destroyHosts } from "./destroy";
 export { checkGivenCertificates, handedProblems } from "./handed";
 export { assertHostsAnswer, blameLostData, memberTroubles } from "./health";
+export { type HandedCertificates, handedLifetimes } from "./lifetimes";
 export { afterMembershipChange, endAfterMembershipChange } from "./membership-change";
+export { keptOldCa } from "./old-ca";
 export { pauseIsSet, withOldServer } from "./pause";
 export { type ClusterPresence, readPresence } from "./presence";
 export { previousCertificateWarnings } from "./previous-certificates";

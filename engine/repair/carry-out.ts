@@ -1,5 +1,6 @@
 import type { EtcdSpec } from "../../config";
 import { type KubeObject, TEMPLATE_HASH } from "../../manifests";
+import { awaitServing } from "../certificates";
 import {
   awaitTemplate,
   type Cluster,
@@ -8,6 +9,7 @@ import {
   failedStep,
   type Journal,
   type Observation,
+  observe,
   readRevisions,
   refuseForeignTemplate,
   startedBundle,
@@ -20,7 +22,8 @@ import { CannotStart, FailureWatch, hashOf, isStuck, renderStage, rollingStep } 
 import { subjectsBeyond } from "../x509";
 import { claimSign } from "./evidence";
 import { fallbackOf } from "./fallback";
-import { downWithOtherSettings, type Repair, repairOrder, repairRendering, repairRestart, repairStage } from "./find";
+import type { Repair } from "./find";
+import { downWithOtherSettings, phasesOf, repairOrder, repairRendering, repairRestart, repairStage } from "./restarts";
 
 /**
  * Runs a repair; see `Repair`. The trust bundle must already have every CA that members should trust. An interrupted
@@ -34,14 +37,20 @@ export async function carryOutRepair(
   previous?: EtcdSpec,
 ): Promise<void> {
   await keepClosed(observation.cluster);
-  const restarter = new RepairRestarter(owner, observation, repair, journal);
-  await restarter.run().catch(async (error) => {
-    throw await restarter.fallBack(error, previous);
-  });
+  // The others must present their new certificate before they can dial the relay.
+  if (repair.relays) await awaitServing(observation.cluster);
+  for (const [index, phase] of (await phasesOf(observation, repair)).entries()) {
+    const current =
+      index === 0 ? observation : await observation.cluster.despiteOutage(() => observe(observation.cluster));
+    const restarter = new RepairRestarter(owner, current, phase, journal);
+    await restarter.run().catch(async (error) => {
+      throw await restarter.fallBack(error, previous);
+    });
+  }
 }
 
 class RepairRestarter {
-  private readonly cluster: Cluster;
+  private cluster: Cluster;
   private readonly rolling: RollingRestart;
   /** The members that restart because of their settings. */
   private down: string[];
@@ -58,7 +67,7 @@ class RepairRestarter {
   ) {
     this.cluster = observation.cluster;
     this.rolling = repairRestart(observation, repair);
-    this.down = downWithOtherSettings(owner, observation, repair);
+    this.down = [...downWithOtherSettings(owner, observation, repair), ...(repair.tls ? repair.members : [])];
     this.members = [...new Set([...repair.members, ...this.down])];
     this.failures = new FailureWatch(this.cluster);
   }
@@ -91,6 +100,8 @@ class RepairRestarter {
     this.journal.beginRollingRestart(this.rolling, this.members);
     const workload = await this.setTemplate(fallback);
     this.revision = workload.updateRevision;
+    // Call the members with the certificates that they are about to mount.
+    if (this.repair.tls) this.cluster = this.cluster.asRenderedIn(workload);
     for (;;) {
       const pods = await this.allPods();
       const left = await this.unrepaired(pods, workload);
@@ -98,11 +109,12 @@ class RepairRestarter {
       // If members reject each other, none becomes ready until enough of them have restarted, so do not wait for them.
       if (!this.repair.pauses) {
         await this.awaitReady(pods.filter(({ name }) => !left.includes(name)).map(({ name }) => name));
-      }
+      } else if (this.repair.relays) await this.awaitLinked(pods.filter(({ name }) => !left.includes(name)));
       const [next] = await this.cluster.despiteOutage(() => repairOrder({ ...this.observation, pods }, left));
       const pod = pods.find(({ name }) => name === next);
       if (pod) await this.restart(pod, workload, left.length);
     }
+    if (this.repair.relays) return this.awaitReady(this.members);
     await this.cluster.wait("ETCD_TRUST_BROKEN", "the members to serve again", async () => {
       this.cluster.forgetCredentials();
       const lost = lostMember(await this.watchedPods(), this.cluster.spec.replicas);
@@ -164,6 +176,15 @@ class RepairRestarter {
     });
   }
 
+  /** A restarted member has no leader yet, but must be connected to the relay before it is needed for the quorum. */
+  private async awaitLinked(pods: LivePod[]): Promise<void> {
+    await this.cluster.wait("ETCD_MEMBER_NOT_READY", "the restarted members to connect", async () => {
+      const peers = await Promise.all(pods.map((pod) => this.cluster.peers(pod).catch(tolerate("no-answer"))));
+      const alone = pods.find((_, index) => !peers[index]?.length);
+      return alone ? `${alone.name} has no peer` : { done: undefined };
+    });
+  }
+
   private async restart(pod: LivePod, workload: LiveWorkload, left: number): Promise<void> {
     const { clock } = this.cluster.ports;
     const { members } = this;
@@ -188,7 +209,9 @@ class RepairRestarter {
 
   private async remove({ name, uid }: LivePod, workload: LiveWorkload): Promise<void> {
     const { cluster, journal } = this;
-    const reason = this.repair.pauses ? "trust-repair-with-pause" : "trust-repair";
+    const { pauses, tls, relays, refusesClients } = this.repair;
+    // Members that accept the update's client get the stronger proof, which needs no connection that they cannot dial.
+    const reason = pauses ? "trust-repair-with-pause" : tls && !relays && !refusesClients ? "rejoined" : "trust-repair";
     await cluster.wait("ETCD_RESTART_BLOCKED", `the eviction of ${name}`, async () => {
       const pod = (await cluster.pods()).find((each) => each.name === name && each.uid === uid);
       return pod ? stopMember(cluster, { reason, pod, workload, journal }) : { done: undefined };

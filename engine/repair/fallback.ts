@@ -3,7 +3,8 @@ import { type KubeObject, PLAIN, stageOf, TEMPLATE_HASH, TRUST_REVISION } from "
 import type { Observation } from "../cluster";
 import type { LivePod } from "../ports";
 import { hashOf, isFailing, previousSettings, renderStage, sameStage } from "../restarts";
-import { type Repair, repairRendering, repairStage } from "./find";
+import type { Repair } from "./find";
+import { repairRendering, repairStage } from "./restarts";
 
 /**
  * The workload with the repair's CAs and the settings that members ran before the repair. The previous template itself

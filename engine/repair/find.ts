@@ -1,13 +1,5 @@
-import type { Alias } from "../../config";
-import {
-  PLAIN,
-  type Stage,
-  stageOf,
-  TEMPLATE_HASH,
-  TRUST_BUNDLE_KEY,
-  TRUST_REVISION,
-  trustRevision,
-} from "../../manifests";
+import { type Alias, certificateOf, heldSecretName, same } from "../../config";
+import { type MemberTls, type Stage, stageOf, TRUST_BUNDLE_KEY, TRUST_REVISION } from "../../manifests";
 import {
   type Cluster,
   hasKubernetes,
@@ -20,12 +12,20 @@ import {
 } from "../cluster";
 import { lostMember } from "../data";
 import { NO_SPACE, readHealth } from "../members";
-import type { RollingRestart } from "../plan";
-import { type LivePod, type SecretMaterial, tolerate } from "../ports";
-import { hashOf, isDown, offeredDefaults, type Rendering, sameStage } from "../restarts";
-import { certificatesOf, chainFault, chainsTo, refusedCas, unionOfKnown, withoutExpired } from "../x509";
+import type { LivePod, SecretMaterial } from "../ports";
+import {
+  certificatesOf,
+  chainFault,
+  chainsTo,
+  isAccepted,
+  refusedCas,
+  type Trust,
+  unionOfKnown,
+  withoutExpired,
+} from "../x509";
 import { expiredMounts, isRenewed, mountedSecrets } from "./expired-mounts";
 import type { awaitReissued } from "./reissued";
+import { canServePeers, findUnfit, fitPeerOf, type Unfit, withServerAsPeer, withSpecSecrets } from "./unfit";
 
 /**
  * Members that do not trust the certificates in their own Secrets. This happens if the issuer's CA is renewed with a
@@ -43,6 +43,16 @@ export interface Repair {
    * certificates.
    */
   bundle: string;
+  /** In a preview: a CA that the bundle will also have. */
+  coming?: Trust["coming"];
+  /** The TLS settings to restart with, if members must mount other Secrets. */
+  tls?: MemberTls;
+  /** Whether one member first becomes a relay between the others; see `relayMounts`. */
+  relays?: boolean;
+  /** Set if the cause is an unfit certificate rather than missing trust. */
+  cause?: string;
+  /** See `Unfit`. */
+  refusesClients?: boolean;
 }
 
 /**
@@ -52,7 +62,7 @@ export interface Repair {
  */
 export type Finding =
   | { repair: Repair; blocked?: undefined; unknown?: undefined }
-  | { blocked: string; repair?: Repair; unknown?: undefined }
+  | { blocked: string; isUnfit?: true; repair?: Repair; unknown?: undefined }
   | { unknown: string; blocked?: undefined; repair?: undefined }
   | undefined;
 
@@ -89,11 +99,13 @@ export async function findRepair(
   const started = new Map(pods.map((pod) => [pod.name, trustOf(pod)]));
   const bundle = unionOfKnown(withoutExpired(known, now)) ?? known;
   const unusable = SHOWN.flatMap((alias) => unusableBecause(leaves, alias, known, now));
-  if (unusable[0] !== undefined) {
-    // The reissued certificates will come from the `wanted` CAs.
-    const members = pods.filter(({ name }) => !wanted || refusedCas(wanted, started.get(name), now).length > 0);
-    return { blocked: unusable[0], ...(members.length > 0 && { repair: repairOf(members, true, bundle) }) };
-  }
+  // The reissued certificates will come from the `wanted` CAs.
+  const behind = pods.filter(({ name }) => !wanted || refusedCas(wanted, started.get(name), now).length > 0);
+  if (unusable[0] !== undefined)
+    return { blocked: unusable[0], ...(behind.length > 0 && { repair: repairOf(behind, true, bundle) }) };
+  const trusted = pods.map(({ name }) => started.get(name) ?? "");
+  const unfit = await findUnfit(observation, mounted);
+  if (unfit) return unfitFinding(observation, unfit, { behind, trusted, bundle });
   const refusing = pods.filter(({ name }) => !trustsAll(started.get(name), shown));
   if (refusing.length === 0) return undefined;
   const peers = shown.filter(({ alias }) => alias === "peer");
@@ -109,7 +121,42 @@ export async function findRepair(
   const pauses = refusesPeers || lost !== undefined;
   if (!refusesPeers && (await readHealth(cluster.trusting(bundle), lost, [NO_SPACE])).isHealthy)
     return unknownSigners(shown, unionOfKnown(data?.[TRUST_BUNDLE_KEY], wanted));
-  return { repair: repairOf(refusing, pauses, bundle) };
+  const relays = refusesPeers && refusing.length === pods.length && (await canRelay(observation, trusted));
+  return { repair: { ...repairOf(refusing, pauses, bundle), ...(relays && { relays }) } };
+}
+
+/** The first half of the update keeps the old server certificate for this. */
+async function canRelay(observation: Observation, trusted: string[]): Promise<boolean> {
+  return hasKubernetes(observation) && canServePeers(observation, heldSecretName(observation.cluster.spec), trusted);
+}
+
+/**
+ * If a new certificate in the same Secret is enough, no member restarts. Otherwise they restart with a fit certificate
+ * from another Secret: the spec's if that is issued, or else the server's. `behind` do not trust the next certificates.
+ */
+async function unfitFinding(
+  observation: Observation,
+  unfit: Unfit,
+  { behind, trusted, bundle }: { behind: LivePod[]; trusted: string[]; bundle: string },
+): Promise<Finding> {
+  const { cluster, liveTls, pods } = observation;
+  const now = cluster.ports.clock.now();
+  const final = withSpecSecrets(observation, unfit);
+  const moves = !same(final, liveTls);
+  const members = moves || behind.length > 0 ? pods : unfit.aliases.length === 0 ? unfit.pods : [];
+  const { reason: cause, isolates, refusesClients } = unfit;
+  // The server certificate is worth its additional restarts only if it avoids a pause.
+  for (const tls of members.length > 0 ? [final, ...(isolates ? [] : [withServerAsPeer(liveTls!)])] : []) {
+    const peer = await fitPeerOf(observation, tls);
+    if (!peer || !isAccepted(peer.certificate, [bundle], now)) continue;
+    const pauses = (isolates && 2 * unfit.pods.length > pods.length) || !isAccepted(peer.certificate, trusted, now);
+    return { repair: { ...repairOf(members, pauses, bundle), tls, cause, refusesClients } };
+  }
+  const server = certificateOf(liveTls, "server")!.secretName;
+  const relays = !moves && behind.length === pods.length && (await canServePeers(observation, server, trusted));
+  const pauses = isolates || (behind.length > 0 && (!moves || unfit.aliases.includes("peer")));
+  const coming = { ...repairOf(members, pauses, bundle), cause, relays, ...(moves && { tls: final }) };
+  return { blocked: cause, isUnfit: true, ...(members.length > 0 && { repair: coming }) };
 }
 
 /**
@@ -199,62 +246,4 @@ function unusableBecause(leaves: Leaves, alias: Alias, bundle: string, now: numb
 /** A missing certificate says nothing about trust. */
 function trustsAll(bundle: string | undefined, leaves: Shown[]): boolean {
   return leaves.every(({ material }) => !material || (bundle !== undefined && chainsTo(material.certificate, bundle)));
-}
-
-/** Renders the members as they run, with the repair's trust bundle. */
-export function repairRendering(owner: string, observation: Observation, { bundle }: Repair): Rendering {
-  const { cluster, liveTls } = observation;
-  const offered = offeredDefaults(observation);
-  return { spec: cluster.spec, owner, offered, trustRevision: trustRevision(bundle), ...(liveTls && { tls: liveTls }) };
-}
-
-/** The stage of the workload's template. */
-export function currentStage({ workload }: Observation): Stage {
-  return stageOf(workload?.templateAnnotations) ?? PLAIN;
-}
-
-/**
- * The stage of the members to restart, which the repair keeps. Another stage would need other peer URLs, and there may
- * be no member that can register them. During a rolling restart, the template may already be on another stage.
- */
-export function repairStage(observation: Observation, { members }: Repair): Stage {
-  const pod = observation.pods.find(({ name }) => members.includes(name));
-  return stageOf(pod?.annotations) ?? currentStage(observation);
-}
-
-export function repairRestart(observation: Observation, repair: Repair): RollingRestart {
-  return { reason: "repair", number: 1, of: 1, to: repairStage(observation, repair) };
-}
-
-/**
- * Members that are down and whose settings differ from the repair's. They restart even if they already have its CAs,
- * because an earlier repair may have given them a config with which they cannot start.
- */
-export function downWithOtherSettings(owner: string, observation: Observation, repair: Repair): string[] {
-  const stage = repairStage(observation, repair);
-  const hash = hashOf(repairRendering(owner, observation, repair), stage);
-  const isOnStage = ({ annotations }: LivePod): boolean => sameStage(stageOf(annotations) ?? PLAIN, stage);
-  return observation.pods
-    .filter((pod) => isDown(pod) && isOnStage(pod) && pod.annotations[TEMPLATE_HASH] !== hash)
-    .map(({ name }) => name);
-}
-
-/** The order of the restarts: members that are down first, then from the highest ordinal down, the leader last. */
-export async function repairOrder({ cluster, pods }: Observation, names: string[]): Promise<string[]> {
-  const left = pods.filter(({ name }) => names.includes(name));
-  const turns = await Promise.all(
-    left.map(async (pod) => {
-      // A process that has just started may be part of the quorum before its pod is ready.
-      if (!pod.ready || pod.terminating) return pod.running ? 0 : -1;
-      return (await cluster.publicStatus(pod).catch(tolerate("no-answer")))?.leads ? 2 : 1;
-    }),
-  );
-  const turnOf = new Map(left.map(({ name }, index) => [name, turns[index]!]));
-  return [...left]
-    .sort((a, b) => turnOf.get(a.name)! - turnOf.get(b.name)! || b.ordinal - a.ordinal)
-    .map(({ name }) => name);
-}
-
-export function majorityOf(replicas: number): number {
-  return Math.floor(replicas / 2) + 1;
 }

@@ -1,25 +1,9 @@
-import type { X509Certificate } from "node:crypto";
-import {
-  type Alias,
-  type CodedProblem,
-  certificateName,
-  certificateOf,
-  clientServiceName,
-  type EtcdSpec,
-  keyName,
-  memberHost,
-  peerServiceHosts,
-} from "../../config";
+import { type Alias, type CodedProblem, certificateName, certificateOf, type EtcdSpec, keyName } from "../../config";
 import { clusterLabels, type KubeObject } from "../../manifests";
-import { checkMaterial, purposesIn, withServedCa } from "../certificates";
+import { checkMaterial, leafFault, purposesIn, withServedCa } from "../certificates";
 import { FatalError, type KubeCluster, readBundle, readTrustedCas, refuse } from "../cluster";
 import type { LeafSecret, SecretMaterial } from "../ports";
-import { certificatesOf, chainFault, type Purpose, purposesOf, unadmitted, unservableKey } from "../x509";
-import { type GivenFiles, givenFiles, isIncomplete } from "./given-files";
-
-/** Extended key usages (RFC 5280, 4.2.1.12). */
-const SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
-const CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
+import { givenFiles, isIncomplete } from "./given-files";
 
 const LAYOUT = "tls.crt, tls.key and ca.crt, the layout of cert-manager's Secrets";
 
@@ -78,76 +62,13 @@ function wrongWith(
   const files = givenFiles(secret);
   if (!files) return ["does not exist, or has no tls.crt and tls.key", `Create it with ${LAYOUT}`];
   if ("rule" in files) return [files.rule, files.fix];
-  const { material } = files;
-  const leaf = certificatesOf(material.certificate)[0]!;
-  if (Date.parse(leaf.validTo) < now)
-    return [`contains a certificate that expired on ${leaf.validTo}`, "Renew it first"];
-  if (Date.parse(leaf.validFrom) > now)
-    return [`contains a certificate that is not valid before ${leaf.validFrom}`, "Wait until then, or issue another"];
-  const lacks = lackingNames(leaf, alias, spec);
-  if (lacks.length > 0)
-    return [`contains a certificate that does not name ${lacks.join(", ")}`, "Issue it with these DNS names"];
-  const copy = certificateOf(spec.tls, alias);
-  const unservable = copy && unservableKey(spec, copy, material.certificate);
-  if (unservable)
-    return [`contains a certificate that ${unservable}`, "Issue it with such a key, or choose other suites"];
-  const refused = copy && unadmitted(spec, copy, material.certificate);
-  if (refused) return [`contains a certificate that ${refused.rule}`, refused.fix];
-  const purposes = copy ? purposesIn(spec, copy) : purposesOf(alias);
-  return lackingUsage(leaf, alias) ?? untrusted(files, trusted, now, purposes);
-}
-
-/**
- * DNS names that clients or peers verify and the certificate lacks. For clients, a wildcard covers the members. Peers
- * need each exact name, because a member checks the address of an incoming connection against the peer's certificate.
- * It resolves exact names for this, but matches a wildcard only against the address's reverse DNS name, which may be
- * missing for half a minute after a restart.
- */
-function lackingNames(leaf: X509Certificate, alias: Alias, spec: EtcdSpec): string[] {
-  const members = Array.from({ length: spec.replicas }, (_, ordinal) => memberHost(spec, ordinal));
-  const service = `${clientServiceName(spec)}.${spec.namespace}.svc.${spec.clusterDomain}`;
-  const exact = new Set(leaf.subjectAltName?.split(", "));
-  const isUncovered = (name: string): boolean => leaf.checkHost(name, { subject: "never" }) === undefined;
-  const peers = spec.service?.stablePeers ? peerServiceHosts(spec, spec.replicas) : [];
-  if (alias === "peer") return [...members.filter((name) => !exact.has(`DNS:${name}`)), ...peers.filter(isUncovered)];
-  return alias === "server" ? [...members, service].filter(isUncovered) : [];
-}
-
-/**
- * The problem if the certificate lacks an extended key usage. Members connect to each other and, for the gateway, to
- * themselves, so they need both usages. A certificate without the extension is valid for all usages.
- */
-function lackingUsage(leaf: X509Certificate, alias: Alias): Wrong | undefined {
-  const usages = leaf.keyUsage as string[] | undefined;
-  const needed = alias === "server" || alias === "peer" ? [SERVER_AUTH, CLIENT_AUTH] : [CLIENT_AUTH];
-  const names: Record<string, string> = { [SERVER_AUTH]: "server auth", [CLIENT_AUTH]: "client auth" };
-  const lacking = needed.filter((usage) => usages !== undefined && !usages.includes(usage));
-  if (lacking.length === 0) return undefined;
-  const words = lacking.map((usage) => names[usage]).join(" and ");
+  const { material, caFault } = files;
+  const fault = leafFault(spec, certificateOf(spec.tls, alias)!, material, `${material.ca}\n${trusted}`, now);
+  if (fault?.kind !== "untrusted") return fault && [`contains a certificate that ${fault.why}`, fault.fix];
+  if (caFault) return [caFault.rule, caFault.fix];
   return [
-    `contains a certificate without the extended key usage ${words}`,
-    "Issue it with both server auth and client auth",
-  ];
-}
-
-function untrusted(
-  { material, caFault }: GivenFiles,
-  trusted: string,
-  now: number,
-  purposes: Purpose[],
-): Wrong | undefined {
-  const fault = chainFault(material.certificate, `${material.ca}\n${trusted}`, { now, purposes });
-  if (!fault) return undefined;
-  if (fault.unknown && caFault) return [caFault.rule, caFault.fix];
-  if (fault.unknown) {
-    return [
-      `contains a certificate that chains neither to its own ca.crt nor to ${keyName("tls.trustedCAs")}: ${fault.why}`,
-      `Write the CA that signed it into ca.crt, or add that CA to ${keyName("tls.trustedCAs")}`,
-    ];
-  }
-  return [
-    `contains a certificate whose chain etcd refuses: ${fault.why}`,
-    "Reissue that certificate as RFC 5280 requires, and write it into tls.crt (intermediates) or ca.crt (the CA)",
+    `contains a certificate that ${fault.why}`,
+    `Write the CA that signed it into ca.crt, or add that CA to ${keyName("tls.trustedCAs")}`,
   ];
 }
 

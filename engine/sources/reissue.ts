@@ -9,11 +9,12 @@ import {
   issueDeadlineMs,
   NOT_STARTED,
   refusedRequests,
+  requestFault,
   throwIfFailed,
 } from "../certificates";
 import { FatalError, type KubeCluster } from "../cluster";
 import { type SecretMaterial, tolerate } from "../ports";
-import { certificatesOf, chainFault, chainsTo } from "../x509";
+import { certificatesOf, chainFault, chainsTo, type Purpose, purposesOf } from "../x509";
 
 /** Tolerated clock skew, in milliseconds. A certificate that becomes valid within this time is not reissued. */
 const CLOCK_SKEW_MS = 5 * 60_000;
@@ -29,24 +30,36 @@ const ROTATION_MANAGER = "pulumi-etcd-rotation";
 
 /**
  * Why an issued certificate must be replaced although cert-manager sees no reason to: a changed field that cert-manager
- * ignores, a new CA behind the same issuer, or a missed renewal. `undefined` if the certificate is fine.
+ * ignores, a new CA behind the same issuer, a missed renewal, or a renewal that lacks a name or a key usage. `undefined` if the certificate is fine.
  * `lifetimeFault` checks the lifetime.
  */
-export function staleness(material: SecretMaterial, asked: LeafSpec, settled: string, now: number) {
+export function staleness(
+  material: SecretMaterial,
+  asked: LeafSpec,
+  settled: string,
+  now: number,
+  purposes = purposesOf(asked.alias),
+) {
   const [leaf] = certificatesOf(material.certificate);
   if (!leaf) return "has no certificate";
   const encoding = material.key.includes("BEGIN PRIVATE KEY") ? "PKCS8" : "PKCS1";
   if (encoding !== asked.privateKey.encoding) return `its key is encoded as ${encoding}`;
   if (!chainsTo(material.certificate, settled)) return "its issuer signs with another CA now";
   if (Date.parse(leaf.validFrom) - now > CLOCK_SKEW_MS) return `it is not valid before ${leaf.validFrom}`;
-  return overdue(leaf, asked, now) ?? outlived(material, settled, now);
+  const lack = requestFault(material, asked, purposes);
+  return lack ? `it ${lack.why}` : (overdue(leaf, asked, now) ?? outlived(material, settled, now, purposes));
 }
 
-/** An issuer that extends lifetimes can issue a certificate that outlives its CA. */
-function outlived({ certificate }: SecretMaterial, settled: string, now: number): string | undefined {
+/** An issuer that extends lifetimes can issue a certificate that outlives its CA, and an intermediate can limit usages. */
+function outlived(
+  { certificate }: SecretMaterial,
+  settled: string,
+  now: number,
+  purposes: Purpose[],
+): string | undefined {
   const [leaf] = certificatesOf(certificate);
   if (!leaf || Date.parse(leaf.validFrom) > now) return undefined;
-  return chainFault(certificate, settled, { now, purposes: [] })?.why;
+  return chainFault(certificate, settled, { now, purposes })?.why;
 }
 
 /** Reports a certificate that has expired, or that is still not renewed halfway through its renewal window. */

@@ -8,7 +8,7 @@ import {
   ownCertificates,
 } from "../../config";
 import { CERT_MANAGER, type KubeObject, renderCertificates } from "../../manifests";
-import { awaitCertificates, checkMaterial, checkNames, lifetimeFault } from "../certificates";
+import { awaitCertificates, checkMaterial, checkNames, lifetimeFault, purposesIn } from "../certificates";
 import { contains, type Journal, type KubeCluster, readBundle } from "../cluster";
 import type { PlanStep } from "../plan";
 import { certificatesOf, haveSameSigner, oldCaWarnings } from "../x509";
@@ -98,7 +98,11 @@ export async function syncCertificates(
   };
   await reissueAll(async (certificate) => ((await failedBefore(cluster, certificate)) ? {} : undefined));
   // Waits only for certificates that cert-manager is issuing now. The others are reissued below.
-  await awaitCertificates(cluster, checkNames, kept);
+  await awaitCertificates(
+    cluster,
+    (material, asked) => (previous && isLeftAlone(previous, asked) ? undefined : checkNames(material, asked)),
+    kept,
+  );
   const rotated = wereIssued(previous) ? await toRotate(cluster, spec.tls?.rotate) : [];
   const chains = new RenewedChains(cluster, settled ?? "");
   const replaced = new Map<LeafSpec, string>();
@@ -178,7 +182,7 @@ async function stale(cluster: KubeCluster, certificate: LeafSpec, settled: strin
   const material = await cluster.secret(certificate.secretName);
   if (!material) return undefined;
   return (
-    staleness(material, certificate, settled, cluster.ports.clock.now()) ??
+    staleness(material, certificate, settled, cluster.ports.clock.now(), purposesIn(cluster.spec, certificate)) ??
     lifetimeFault(cluster, certificate, material)
   );
 }

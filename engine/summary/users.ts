@@ -4,7 +4,15 @@ import { type Cluster, type KubeCluster, refuse } from "../cluster";
 import { type PlanStep, stepLines } from "../plan";
 import type { KubePorts } from "../ports";
 import type { Findings, TokenWork } from "../update";
-import { type AccountPlan, accountStep, readStaleTokens, signInStep, stepsAfter, stillUsedProblems } from "../users";
+import {
+  type AccountPlan,
+  accountStep,
+  droppedUsers,
+  readStaleTokens,
+  signInStep,
+  stepsAfter,
+  stillUsedProblems,
+} from "../users";
 import type { PlanReport } from "./plan-report";
 
 export const UNKNOWN_USER_STEPS = "users: the steps are known when the members answer";
@@ -43,6 +51,13 @@ export async function reportUsers(
   if (lockout?.warning && !isTold) report.warn(lockout.warning, isPreview ? undefined : lockout.summary);
   for (const user of found.passwordless) report.warn(takesNoPassword(user));
   return [...steps, ...restarts];
+}
+
+/** Like `reportUsers`, for when no member can be queried or a value is unknown. Returns whether there may be steps. */
+export function reportUsersOfConfig(report: PlanReport, previous: EtcdSpec | undefined, spec: EtcdSpec): boolean {
+  const dropped = droppedUsers(previous?.auth, spec.auth);
+  if (dropped.length > 0) report.warn(`this update deletes etcd users: ${dropped.join(", ")}`);
+  return !same(previous?.auth, spec.auth);
 }
 
 /**

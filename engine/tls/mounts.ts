@@ -3,6 +3,7 @@ import { hasMaterial } from "../action";
 import { canUsePlaceholders, movedSecrets } from "../certificates";
 import { hasKubernetes, type Observation, startedBundles } from "../cluster";
 import type { LivePod } from "../ports";
+import { mountsUnfit } from "../repair";
 import { refusedCas, revisionOf, type Trust } from "../x509";
 
 interface Mounts {
@@ -19,7 +20,11 @@ export async function mountsFor(observation: Observation, { pem = "" }: Trust): 
   const { liveTls } = observation;
   const { spec } = observation.cluster;
   const moved = new Map(movedSecrets(observation).map(({ alias, secretName }) => [alias, secretName]));
-  const change = moved.size > 0 && hasKubernetes(observation) && (await canUsePlaceholders(observation, pem));
+  const change =
+    moved.size > 0 &&
+    hasKubernetes(observation) &&
+    (await canUsePlaceholders(observation, pem)) &&
+    !(await mountsUnfit(observation, moved));
   const certificates = liveTls?.certificates.map(({ alias, secretName }) => ({
     alias,
     secretName: (change && moved.get(alias)) || secretName,

@@ -1,4 +1,4 @@
-import { type CodedProblem, type EtcdSpec, keyName } from "../../config";
+import { type CodedProblem, classify, type EtcdSpec, keyName } from "../../config";
 import type { Action, KubeAction, Planning, Update } from "../action";
 import { refreshMounts } from "../certificates";
 import { type Observation, Refusal, refuse } from "../cluster";
@@ -48,7 +48,11 @@ export const findBrokenTrust: Action<{ wanted: Trust | undefined; phase: Renewal
   async plan(planning, { wanted, phase }) {
     if (planning.did(repairTrust)) return { result: undefined };
     const found = await findRepair((await planning.live()).observation, wanted?.pem);
-    return { mends: found !== undefined, result: await leftOf(planning, found, phase) };
+    const cause = found?.blocked !== undefined && found.isUnfit ? found.blocked : found?.repair?.cause;
+    if (cause === undefined) return { mends: found !== undefined, result: await leftOf(planning, found, phase) };
+    // An issuer that reveals its CA only when it signs most likely still has the same.
+    const keepsCa = !wanted && !classify(planning.previous, planning.request.spec).caMayChange;
+    return { mends: true, result: await leftOf(planning, keepsCa ? { blocked: cause } : found, phase) };
   },
 
   assume: async () => ({ result: undefined }),
@@ -159,7 +163,7 @@ export async function ensureTrust(update: Update, wanted: Trust | undefined): Pr
   const { bundle } = await update.look();
   if (found?.repair && found.blocked === undefined) {
     await update.do(setBundle, { ...bundle, pem: found.repair.bundle });
-    await update.do(repairTrust, found.repair);
+    await update.do(repairTrust, { ...found.repair, coming: bundle?.coming });
   } else if (found?.unknown !== undefined) await update.do(setBundle, withMissingCas(bundle, found)!);
 }
 

@@ -10,7 +10,6 @@ import {
   checkHosts,
   close,
   endAfterMembershipChange,
-  endingChains,
   type HostsRequest,
   type HostsWork,
   handedProblems,
@@ -153,7 +152,6 @@ export async function previewHosts(
   const coming = { isAdoption: notes.length > 0, ca: isEarly ? undefined : (held.request.ca ?? "") };
   const previous = presence.start === "continue" ? await previousCertificateWarnings(cluster, coming) : [];
   planner.add({ notes, warnings: [...held.warnings, ...warnings, ...previous], place: "first" });
-  if (!isEarly) planner.add({ warnings: endingChains(request, ports.clock.now()) });
   if (!isEarly && presence.start === "continue") planner.add({ warnings: await keptOldCa(cluster, request) });
   const work = { cluster, request: held.request, presence, isEarly };
   const preview = await previewOf(planner, () => hostsSequence(planner, work));

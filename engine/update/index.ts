@@ -4,7 +4,7 @@ export { withoutMember } from "./failed-creation";
 export type { Findings } from "./findings";
 export { joinHalves } from "./findings";
 export { assertSamePlace, carryOutHosts, type EarlierHosts, previewHosts } from "./hosts";
-export { warnOfKnownBugs } from "./known-bugs";
+export { type ComingUpdate, warnOfKnownBugs } from "./known-bugs";
 export { type Labelling, labellingPort } from "./labelling-port";
 export { outlineUpdate } from "./outline";
 export { overriding } from "./overriding";
@@ -14,4 +14,4 @@ export { type Outcome, type Preview, previewRollout, type RolloutRequest, runRol
 export { settledWorkload } from "./settled-workload";
 export type { TokenWork } from "./tokens";
 export { idleFindings, isTrustDue, type TrustFacts } from "./trust-due";
-export { inspectMembership, verifyFirstStart, verifyMembership } from "./verification";
+export { inspectMembership, type MembershipFacts, verifyFirstStart, verifyMembership } from "./verification";

@@ -18,6 +18,7 @@ import { isFailing } from "../restarts";
 import {
   awaitNewCertificates,
   checkApplications,
+  copyOldServerCert,
   deleteTestCertificates,
   discoverCas,
   ensureTrust,
@@ -151,10 +152,13 @@ async function trustNewCa(update: Update): Promise<Trust | undefined> {
   const bundle = hasTlsMembers(before.observation) ? mergeTrust(known, finalCas) : finalCas;
   if (bundle) await update.do(setBundle, bundle);
   // Unusable certificates must be reissued first: a member that restarted now could not connect to its peers.
-  if (brokenTrust?.blocked !== undefined) return finalCas;
+  if (brokenTrust?.blocked !== undefined) {
+    if (brokenTrust.repair?.relays && !servesOldServerCert(before.observation)) await update.do(copyOldServerCert);
+    return finalCas;
+  }
   if (brokenTrust?.repair) {
     await update.do(restoreOldServerCert);
-    await update.do(repairTrust, brokenTrust.repair);
+    await update.do(repairTrust, { ...brokenTrust.repair, coming: bundle?.coming });
   }
   await update.do(repairCaFiles);
   await update.do(addUsersBeforeRestarts);

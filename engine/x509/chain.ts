@@ -167,12 +167,17 @@ function hasSupportedSignature(certificate: X509Certificate): boolean {
     : SUPPORTED.test(signedWith);
 }
 
+/** A certificate without the extension is valid for all purposes. */
+export function lackingPurposes(certificate: X509Certificate, purposes: Purpose[]): Purpose[] {
+  const { extendedKeyUsage } = readProfile(certificate);
+  if (!extendedKeyUsage || extendedKeyUsage.includes(ANY_PURPOSE)) return [];
+  return purposes.filter((purpose) => !extendedKeyUsage.includes(PURPOSES[purpose]));
+}
+
 /** Faults that can be found only in a complete chain. */
 function wholeFault(chain: X509Certificate[], { purposes }: ChainTerms): ChainFault | undefined {
   for (const certificate of [...chain].reverse()) {
-    const { extendedKeyUsage } = readProfile(certificate);
-    if (!extendedKeyUsage || extendedKeyUsage.includes(ANY_PURPOSE)) continue;
-    const lacking = purposes.find((purpose) => !extendedKeyUsage.includes(PURPOSES[purpose]));
+    const [lacking] = lackingPurposes(certificate, purposes);
     if (lacking) return invalid(certificate, `is not valid for ${lacking} (the extended key usage is missing)`);
   }
   for (const [above, ca] of chain.entries()) {

@@ -12,7 +12,7 @@ import {
   type PodAddress,
 } from "../../../engine/ports";
 import { subjectAltNames } from "../../../engine/x509/certificate";
-import { accepts } from "./leaves";
+import { accepts, acceptsClient } from "./leaves";
 import type { EtcdProcess, RaftMember } from "./raft";
 import type { World } from "./world";
 
@@ -270,7 +270,7 @@ export class SimulatedEtcd implements EtcdPort {
     // The operator's clock judges what the member shows, the member's what the operator shows.
     if (!accepts(credentials?.caBundle ?? "", found.process.serverLeaf(), this.world.wallClock()))
       throw new Refused(`${address.pod}: certificate signed by unknown authority`);
-    if (!accepts(trust, credentials?.certificate, this.world.now()))
+    if (!acceptsClient(trust, credentials?.certificate, this.world.now()))
       throw new Refused(`${address.pod}: bad certificate`);
     const flag = found.process.flags?.find((each) => each.startsWith("--client-cert-allowed-hostname="));
     const isShown = (name) => subjectAltNames(credentials.certificate).includes(`DNS:${name}`);

@@ -36,6 +36,7 @@ export class GitOpsStory extends Scenario {
   readonly kept = new Map();
   /** What the last run has printed, its steps, and the changes that it had applied. */
   lines = [];
+  warnings = [];
   planned = [];
   steps = [];
   applies = [];
@@ -129,7 +130,9 @@ export class GitOpsStory extends Scenario {
     return {
       ...kube,
       get: async (apiVersion, kind, namespace, name) => {
-        const own = this.kept.get(`${kind} ${name}`);
+        const applied = this.kept.get(`${kind} ${name}`);
+        const status = this.world.surroundings.get(`${kind}/${name}`)?.status;
+        const own = applied && status ? { ...applied, status } : applied;
         if (!own && kind !== "Issuer" && isKept({ kind }) && ["Service", "CronJob", "NetworkPolicy"].includes(kind))
           return undefined;
         if (!own && /-(root|ca-\d+)$/.test(name) && kind !== "Secret") return undefined;
@@ -147,7 +150,7 @@ export class GitOpsStory extends Scenario {
   /** One run of the command. Returns whether it had anything to do. */
   update(config, options = {}) {
     this.config = config;
-    [this.lines, this.planned, this.steps, this.applies] = [[], [], [], []];
+    [this.lines, this.warnings, this.planned, this.steps, this.applies] = [[], [], [], [], []];
     const { spec } = parseSpec({ ...BASE, ...config });
     provideSecrets(this.world, spec);
     this.world.certManager.updatedAt = this.world.now();
@@ -156,7 +159,7 @@ export class GitOpsStory extends Scenario {
     const running = this.faults.run((ports) => {
       const report = {
         plan: (lines) => this.lines.push(...lines),
-        warn: (line) => this.lines.push(line),
+        warn: (line) => [this.lines, this.warnings].map((all) => all.push(line)),
         step: ({ step }) => this.steps.push(displayText(step)),
       };
       const operator = {
@@ -168,7 +171,8 @@ export class GitOpsStory extends Scenario {
         timeoutMs: options.timeoutMs ?? this.reviewMs + 60_000,
         apply: (change) => this.apply(ports.kube, change),
       };
-      return update({ ...ports, kube: this.withKept(ports.kube), report }, operator, this.source(config), options);
+      const all = { ...ports, kube: this.withKept(ports.kube), report };
+      return update(options.account?.(all) ?? all, operator, this.source(config), options);
     });
     return running.finally(restoreTerms);
   }

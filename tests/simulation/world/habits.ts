@@ -16,6 +16,10 @@ export interface Habits {
   keepsKey?: boolean;
   /** What comes besides the leaf. Default: the CA. */
   gives?: "a chain" | "a bundle" | "no CA";
+  /** The extended key usages that it grants, whatever is asked. Default: no such extension. */
+  usages?: string[];
+  /** It leaves out the DNS names that contain this. */
+  omits?: string;
   /** The intermediate below its CA that signs. */
   signsWith?: Authority;
 }

@@ -16,6 +16,8 @@ const YEAR_MS = 365 * 24 * 3_600_000;
 const AUTHORITIES = new Map<string, Authority>();
 const LEAVES = new Map<string, Leaf>();
 const CA_OF_LEAF = new Map<string, string>();
+const SERVER_ONLY = new Set<string>();
+const MISNAMED = new Set<string>();
 
 /** The CAs below others that sign for issuers with the habit of giving a chain. */
 const BELOW = new Map<string, Authority>();
@@ -35,6 +37,8 @@ export function issue(from: Authority, spec: LeafWish, serial: number, at: numbe
   const known = LEAVES.get(key) ?? newLeaf(from, spec, optionsOf(spec, serial, at, habits), habits);
   LEAVES.set(key, known);
   CA_OF_LEAF.set(known.certificate, from.certificate);
+  if (habits.usages?.includes("clientAuth") === false) SERVER_ONLY.add(known.certificate);
+  if (spec.dnsNames?.some((name) => habits.omits && name.includes(habits.omits))) MISNAMED.add(known.certificate);
   return known;
 }
 
@@ -60,7 +64,9 @@ function optionsOf(spec: LeafWish, serial: number, at: number, habits: Habits): 
   const hours = grantedHours(Number(/^(\d+)h/.exec(spec.duration ?? "2160h")?.[1]), habits);
   const encoding = spec.privateKey?.encoding ?? "PKCS1";
   const notBefore = new Date(at - (habits.datesBackHours ?? 0) * 3_600_000);
-  return { names: spec, serial, encoding, notBefore, notAfter: new Date(at + hours * 3_600_000) };
+  const { omits, usages } = habits;
+  const names = omits ? { ...spec, dnsNames: spec.dnsNames?.filter((name) => !name.includes(omits)) } : spec;
+  return { names, usages, serial, encoding, notBefore, notAfter: new Date(at + hours * 3_600_000) };
 }
 
 /** The engine makes a temporary CA, which is none of the simulated world's. */
@@ -87,7 +93,12 @@ export function holdsNow(leaf: string | undefined, now: number): boolean {
 /** Whether a handshake that is made now goes through, as Go decides it. */
 export function accepts(bundle: string, leaf: string | undefined, now: number): boolean {
   const trusted = casOfLeaf(leaf).filter((ca) => bundle.includes(ca.trim()));
-  return leaf !== undefined && isInTime(leaf, now) && trusted.some((ca) => isInTime(ca, now));
+  return leaf !== undefined && !MISNAMED.has(leaf) && isInTime(leaf, now) && trusted.some((ca) => isInTime(ca, now));
+}
+
+/** Like `accepts`, for the side that dials. */
+export function acceptsClient(bundle: string, leaf: string | undefined, now: number): boolean {
+  return accepts(bundle, leaf, now) && !SERVER_ONLY.has(leaf!);
 }
 
 /** When the answer of `accepts` may next become another one. */

@@ -54,6 +54,7 @@ export interface RaftMember {
 /** Whether a handshake with that leaf goes through now, and until when the answer stays as it is. */
 export interface Handshakes {
   accepted(bundle: string, leaf: string | undefined): boolean;
+  acceptedAsClient(bundle: string, leaf: string | undefined): boolean;
   unchangedUntil(leaf: string | undefined): number;
 }
 
@@ -258,7 +259,7 @@ export class Raft {
       !this.network.hinders(listener.flags) &&
       dialler.stage.peer !== "plain" &&
       this.handshakes.accepted(dialler.trust, listener.peerLeaf()) &&
-      this.handshakes.accepted(listener.trust, dialler.peerLeaf())
+      this.handshakes.acceptedAsClient(listener.trust, dialler.peerLeaf())
     );
   }
 

@@ -13,7 +13,7 @@ import { frozen } from "./frozen";
 import { nextGivenRenewal, renewGiven } from "./given";
 import { Jobs } from "./jobs";
 import { KUBELET_SYNC_MS, Kubelet } from "./kubelet";
-import { accepts, nextTurnOf } from "./leaves";
+import { accepts, acceptsClient, nextTurnOf } from "./leaves";
 import { Network } from "./network";
 import { OldSet } from "./old-set";
 import { PeerMetrics } from "./peer-metrics";
@@ -129,6 +129,7 @@ export class World {
     this.durations = new Durations(durations);
     const handshakes = {
       accepted: (bundle: string, leaf: string | undefined) => accepts(bundle, leaf, this.now()),
+      acceptedAsClient: (bundle: string, leaf: string | undefined) => acceptsClient(bundle, leaf, this.now()),
       unchangedUntil: (leaf: string | undefined) => nextTurnOf(leaf, this.now()),
     };
     this.network = new Network(this.timeline, () => this.raft.changed());

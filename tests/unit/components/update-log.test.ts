@@ -1,13 +1,11 @@
-import { X509Certificate } from "node:crypto";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
-import { rootCertificates } from "node:tls";
 import { provider } from "../../../components/providers/base";
 import { log } from "../../../components/providers/engine-log";
 import { EngineReport } from "../../../components/providers/report";
 import { Command } from "../../../components/providers/session";
 import { componentOf, UpdateLog } from "../../../components/providers/update-log";
 import { toWire } from "../../../components/state/wire";
-import { dueOnHosts, dueSentence, printWarnings } from "../../../engine";
+import { dueSentence, printWarnings } from "../../../engine";
 
 jest.mock("../../../components/providers/engine-log");
 beforeEach(() => log.mockClear());
@@ -222,11 +220,4 @@ test("a listener in the process gets the steps without their passwords", () => {
   report.step({ step });
   unsubscribe("pulumi-etcd:steps", listener);
   expect(JSON.stringify(listener.mock.calls).match(/add-user|s3cret/g)).toEqual(Array(3).fill("add-user"));
-});
-
-test("on hosts, the last line has the first expiry, and says that a pause may need an update before it", () => {
-  const installed = rootCertificates.slice(0, 3);
-  const [first] = installed.map((pem) => new X509Certificate(pem).validToDate.toISOString().slice(0, 16)).sort();
-  expect(dueOnHosts(installed)).toBe(`The next update is due before ${first}Z, when the first certificate expires.`);
-  expect(dueOnHosts(installed, true)).toContain("may expire sooner");
 });

@@ -79,6 +79,8 @@ export class Machine {
 
   run(command: Command): unknown {
     if (typeof command === "string" && command.includes("snapshot save")) return this.data.save(command);
+    if (typeof command === "string" && command.includes(" --version"))
+      return `etcd Version: ${this.world.spec.version}`;
     if (typeof command === "string") return this.read(/^cat (\S+)/.exec(command)![1]!);
     const [name, ...args] = command as [string, ...never[]];
     const own = this.commands[name] ?? this.data.commands[name];

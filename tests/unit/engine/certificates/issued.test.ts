@@ -1,6 +1,6 @@
 import { certificateName } from "../../../../config";
 import type { CertificateSpec } from "../../../../config/types";
-import { assertCertificates, awaitCertificates, checkMaterial } from "../../../../engine/certificates/issued";
+import { assertCertificates, awaitCertificates, checkMaterial } from "../../../../engine/certificates";
 import { Cluster } from "../../../../engine/cluster/cluster";
 import type { SecretMaterial } from "../../../../engine/ports";
 import type { KubeObject } from "../../../../manifests";

@@ -1,7 +1,4 @@
 import "../../../simulation/world/quick";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { parseAllDocuments } from "yaml";
 import { kubernetesProviders } from "../../../../components/providers/kubernetes";
 import { toWire } from "../../../../components/state/wire";
 import { givenSpec, OWNER, ownCaSpec, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
@@ -9,37 +6,8 @@ import { provideSecrets } from "../../../simulation/world/given";
 import { APP, JOB, PasswordStory } from "../../../simulation/world/password-story";
 import { preview, up } from "../../../simulation/world/program";
 import { Deployment } from "../../../simulation/world/pulumi";
+import { asReader } from "../../../simulation/world/reader";
 import { ownIssuerSpec } from "../../../simulation/world/specs";
-
-const RULES = parseAllDocuments(readFileSync(join(__dirname, "../../../../stacks/rbac-preview.yaml"), "utf8")).flatMap(
-  (document) => document.toJS().rules ?? [],
-);
-const grants = (verb, resource) => RULES.some((rule) => rule.verbs.includes(verb) && rule.resources.includes(resource));
-const plural = (kind) => `${kind.toLowerCase().replace(/y$/, "ie")}s`;
-const READS = ["ping", "release", "serves", "workload", "pods", "configMapData", "issuer"];
-
-/** The ports of the shipped Role. `refused` gets every call that it does not allow. */
-function asReader(ports, refused) {
-  const allows = (name, [, kind]) =>
-    READS.includes(name) || (["get", "list"].includes(name) && grants(name, plural(kind)));
-  const limited = (port, isAllowed) =>
-    Object.fromEntries(
-      Object.keys(port).map((name) => [
-        name,
-        async (...call) => {
-          if (isAllowed(name, call)) return port[name](...call);
-          refused.push(`${name} ${call[1]}`);
-          throw new Error(`the Role does not allow ${refused.at(-1)}`);
-        },
-      ]),
-    );
-  const missingPermissions = async (rights) => rights.filter(({ verb, resource }) => !grants(verb, resource));
-  return {
-    ...ports,
-    kube: { ...limited(ports.kube, allows), missingPermissions },
-    etcd: limited(ports.etcd, () => false),
-  };
-}
 
 async function readerPreview({ faults, state }, spec) {
   const refused = [];

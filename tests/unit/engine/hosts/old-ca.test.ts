@@ -1,6 +1,6 @@
 import { parseHosts } from "../../../../config";
 import type { HostsCluster } from "../../../../engine/cluster";
-import { endingChains, keptOldCa } from "../../../../engine/hosts";
+import { keptOldCa } from "../../../../engine/hosts";
 import { Authority } from "../../../simulation/world/pki";
 
 const NOW = Date.parse("2030-01-01");
@@ -14,11 +14,6 @@ function handed(signer: Authority, ca = root) {
   const { certificate, key } = signer.issue("server");
   return { spec, ca: ca.certificate, leaves: { server: { certificate: certificate + signer.certificate, key } } };
 }
-
-test("hosts warn two weeks before an intermediate expires", () => {
-  expect(endingChains(handed(mid), NOW)).toEqual([expect.stringMatching(/^CN=mid .* expires on Jan 10/)]);
-  expect(endingChains(handed(mid), Date.parse("2029-12-20"))).toEqual([]);
-});
 
 test("hosts warn of another CA only if the old one's certificates still work", async () => {
   const cluster = {

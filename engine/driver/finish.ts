@@ -1,0 +1,94 @@
+import { CodedError, type EtcdSpec, same } from "../../config";
+import { finalStage } from "../../manifests";
+import { deletedObjects, lastBackup, supportingObjectsOf, type TrustOutputs, trustOutputs } from "../checks";
+import { Cluster, early, isOnKubernetes, type KubeCluster } from "../cluster";
+import { closeBootstrap, guardBootstrap, markVolumes, removeBackupAccount } from "../data";
+import { reconcilePeerServices } from "../operations/peers";
+import type { Ports } from "../ports";
+import { type MembershipFacts, verifyFirstStart, verifyMembership } from "../update";
+import { dueOf, readLifetimes } from "./expiry";
+import { type DriverFacts, textsOf } from "./notice";
+import { type DriverPorts, viewOf } from "./ports";
+import { certificateNotices } from "./status";
+
+export interface FinishRequest extends DriverFacts {
+  /** Whether the update had steps. */
+  hadSteps: boolean;
+  /** Identifies this process as the holder of the cluster's Lease. Absent if the ports already hold it. */
+  holder?: string;
+  /** Called as soon as the members are verified. */
+  onVerified?(facts: MembershipFacts): void;
+}
+
+export interface Finish {
+  facts: MembershipFacts;
+  /** On Kubernetes. */
+  dates: Dates | undefined;
+  /** A sentence on when the next update is due. */
+  due: string | undefined;
+  /** The driver must fail with `ETCD_OUTAGE_NEAR` and these lines, once the rest of its work is done. */
+  outages: string[];
+}
+
+/** What changes between updates: when certificates expire, and when the last snapshot was taken. */
+export type Dates = TrustOutputs & { lastBackup: string | undefined };
+
+export async function readDates(cluster: KubeCluster): Promise<Dates> {
+  const [trust, last] = await Promise.all([trustOutputs(cluster), lastBackup(cluster)]);
+  return { ...trust, lastBackup: last };
+}
+
+/**
+ * The end of every update: verifies the cluster from outside, and looks for outages that are near. They fail only an
+ * update of an unchanged config, which is how a scheduled job runs. Any other update warns.
+ */
+export async function finishUpdate(cluster: Cluster<DriverPorts<Ports>>, request: FinishRequest): Promise<Finish> {
+  const { ports, spec } = cluster;
+  const isUnchanged = same(request.previous, spec);
+  const verified = await verify(cluster, request.previous);
+  request.onVerified?.(verified);
+  const outlook = early(
+    cluster.retry("the dates of certificates and snapshots", async () => {
+      const viewed: Cluster = new Cluster(viewOf(ports), spec);
+      const dates = early(isOnKubernetes(viewed) ? readDates(viewed) : Promise.resolve(undefined));
+      const terms = await readLifetimes(viewed, request);
+      const notices = await certificateNotices(viewed, terms, isUnchanged && !request.hadSteps);
+      return { dates: await dates, due: dueOf(spec, terms, ports.clock.now()), near: textsOf(notices, "outage") };
+    }),
+  );
+  const facts = (isOnKubernetes(cluster) && (await settle(cluster, verified, request))) || verified;
+  const { near, ...found } = await outlook;
+  if (!isUnchanged) for (const line of near) ports.report.warn(line);
+  return { facts, ...found, outages: isUnchanged ? near : [] };
+}
+
+async function verify(cluster: Cluster, previous: EtcdSpec | undefined): Promise<MembershipFacts> {
+  if (!isOnKubernetes(cluster)) return verifyMembership(cluster);
+  // Members without a bootstrap ConfigMap cannot start, so the verification would fail.
+  await guardBootstrap(cluster, finalStage(cluster.spec).peer);
+  return previous ? verifyMembership(cluster, !isOnlyRotated(previous, cluster.spec)) : verifyFirstStart(cluster);
+}
+
+/** The changes that must wait until every member has been seen running. Returns new facts if they have changed. */
+async function settle(
+  cluster: KubeCluster,
+  { members }: MembershipFacts,
+  { previous, holder, hasPipeline }: FinishRequest,
+): Promise<MembershipFacts | undefined> {
+  const needed = hasPipeline ? [] : supportingObjectsOf(cluster.spec);
+  const deleted = early(cluster.retry("the Services to be read", () => deletedObjects(cluster.ports, needed)));
+  await closeBootstrap(cluster);
+  await markVolumes(cluster);
+  if (!hasPipeline) await removeBackupAccount(cluster);
+  const missing = await deleted;
+  if (missing.length > 0) throw new CodedError("ETCD_CHANGED_EXTERNALLY", missing.join("\n"));
+  const hasChanged = await reconcilePeerServices(cluster, members, previous, holder);
+  return hasChanged ? verifyMembership(cluster, false) : undefined;
+}
+
+/** Whether only `tls.rotate` changed. That changes no flag, so members still reject the same connections as before. */
+function isOnlyRotated(before: EtcdSpec, spec: EtcdSpec): boolean {
+  const [old, now] = [before.tls, spec.tls];
+  if (!old || now?.rotate === undefined || old.rotate === now.rotate) return false;
+  return same({ ...before, tls: { ...old, rotate: now.rotate } }, spec);
+}

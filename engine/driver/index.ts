@@ -1,0 +1,10 @@
+export { type FoundTrustExpiry, isStale, readLifetimes } from "./expiry";
+export { type Finish, finishUpdate, readDates } from "./finish";
+export { assumedTrust, previewFirstHalf } from "./halves";
+export { reportPlan, warnOfOtherUpdate } from "./plan";
+export { type DriverPorts, viewOf } from "./ports";
+export { previewUpdate, type UpdatePlan } from "./preview";
+export { type ComingRenewals, keptBundle, renewalsOf } from "./renewals";
+export { type Applier, runUpdate } from "./run";
+export type { UpdateState } from "./state";
+export { reportStatus } from "./status";

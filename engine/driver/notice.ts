@@ -1,0 +1,34 @@
+import type { EtcdSpec, LeafAlias } from "../../config";
+import type { HandedCertificates } from "../hosts";
+
+/** A finding about the running cluster that is not part of a plan. */
+export interface Notice {
+  /**
+   * `drift`: the cluster differs from its unchanged config, so an update is due. `outage`: members or clients will be
+   * cut off, and no update prevents it, so a scheduled update must fail.
+   */
+  level: "note" | "warning" | "drift" | "outage";
+  text: string;
+  /** Whether the plan has already warned of it. */
+  isInPlan?: true;
+}
+
+export function noticesOf(level: Notice["level"], texts: (string | undefined)[]): Notice[] {
+  return texts.flatMap((text) => (text === undefined ? [] : [{ level, text }]));
+}
+
+export function textsOf(notices: Notice[], level: Notice["level"]): string[] {
+  return notices.filter((each) => each.level === level).map(({ text }) => text);
+}
+
+/** What only the driver knows about a cluster. */
+export interface DriverFacts {
+  /** The spec of the last update that has finished; absent if the cluster is new. */
+  previous: EtcdSpec | undefined;
+  /** The certificates whose files every update copies to their applications. */
+  copied?: LeafAlias[] | undefined;
+  /** On hosts: the certificates that the program passes. Absent while a preview does not know them. */
+  handed?: HandedCertificates | undefined;
+  /** Whether the user's pipeline applies the objects. It may leave some out, and restores the others itself. */
+  hasPipeline?: boolean;
+}

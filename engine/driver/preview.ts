@@ -1,0 +1,117 @@
+import {
+  CodedError,
+  ConfigError,
+  changedCaProblems,
+  type EtcdSpec,
+  maintainsUsers,
+  ownIssuerOf,
+  same,
+  terms,
+} from "../../config";
+import { claimSecret } from "../certificates";
+import { ownIssuerProblems } from "../checks";
+import { Cluster, early, type KubeCluster, refuse } from "../cluster";
+import { tolerate } from "../ports";
+import { type PlanSummary, reportUsers, reportUsersOfConfig, UNKNOWN_USER_STEPS } from "../summary";
+import { isTrustDue, joinHalves, overriding, readAhead, readOnlyPorts, type TokenWork } from "../update";
+import { planAccounts } from "../users";
+import { assumedTrust, type FirstHalf, previewFirstHalf, previewSecondHalf, type SecondHalf } from "./halves";
+import { reportPlan } from "./plan";
+import type { DriverPorts } from "./ports";
+import { renewalsOf } from "./renewals";
+import { secretsOf, type WholeRequest } from "./state";
+import { reportStatus } from "./status";
+
+interface PreviewRequest extends WholeRequest {
+  /** Whether the account may only read. */
+  isReadOnly: boolean;
+  /** Whether the driver has work of its own, and the lines that describe it. */
+  own: { hasWork: boolean; lines: string[] };
+}
+
+export interface UpdatePlan {
+  first: FirstHalf | undefined;
+  second: SecondHalf;
+  hasWork: boolean;
+  /** As in `Finish`, if there is no work. */
+  outages: string[];
+}
+
+/** Reports what Pulumi's resources would in a preview, and changes nothing. Throws if the update must not start. */
+export async function previewUpdate(given: DriverPorts, request: PreviewRequest): Promise<UpdatePlan> {
+  const { spec, state, isReadOnly, own } = request;
+  const { finished: previous } = state;
+  const cluster = new Cluster(isReadOnly ? readOnlyPorts(given) : given, spec);
+  if ("view" in given && !isReadOnly) void early(readAhead(cluster));
+  await assertOwnNames(cluster, previous);
+  const { first, second } = await previewHalves(cluster, request);
+  const summary = await reportPlan(cluster, joinHalves(first, second), { previous, isPreview: true });
+  given.report.plan(own.lines);
+  const changesUsers =
+    maintainsUsers(spec) && (await showUsers(cluster, request, { ...summary, tokens: second.tokens }));
+  const isNew = state.isRunning || !same(previous, spec) || second.request.renewed;
+  const hasWork = Boolean(isNew || own.hasWork || first?.isDue || summary.steps.length > 0 || changesUsers);
+  const renewals = renewalsOf({ ...state, spec: previous }, second.request, summary.steps, second.trustRevision);
+  const facts = { previous, hasPipeline: true, isPreview: true, isReadOnly };
+  const { drift, outages } = await reportStatus(cluster, { ...facts, hasWork, renewals });
+  return { first, second, hasWork: hasWork || drift.length > 0, outages };
+}
+
+async function previewHalves(
+  cluster: KubeCluster,
+  request: PreviewRequest,
+): Promise<Pick<UpdatePlan, "first" | "second">> {
+  const { ports } = cluster;
+  const { spec, owner, state, isReadOnly } = request;
+  if (isReadOnly) {
+    const isDue = isTrustDue(state.trust ?? {}, { spec, ...(await assumedTrust(cluster, state.trust)) });
+    const isSettled = !isDue && same(state.finished.tls, spec.tls);
+    return { first: undefined, second: await previewSecondHalf(ports, request, isSettled, true) };
+  }
+  const first =
+    spec.tls && formed(await previewFirstHalf(ports, { spec, owner, previous: state.finished }, state.trust));
+  return { first, second: formed(await previewSecondHalf(ports, request, !first?.isDue)) };
+}
+
+/** Throws if the update would overwrite someone else's Secret, or could not create its issuer. */
+async function assertOwnNames({ ports, spec }: KubeCluster, previous: EtcdSpec): Promise<void> {
+  const [issuer, before] = [ownIssuerOf(spec), ownIssuerOf(previous)];
+  const changed =
+    issuer && before?.generation === issuer.generation ? changedCaProblems(before, issuer, "tls.issuer") : [];
+  if (changed.length > 0) throw new ConfigError(changed);
+  if (issuer) refuse(await ownIssuerProblems(ports, issuer, "tls.issuer", same(before, issuer)));
+  const known = secretsOf(previous).map(({ secretName }) => secretName);
+  const added = secretsOf(spec).filter(({ secretName }) => !known.includes(secretName));
+  await Promise.all(added.map((secret) => claimSecret(ports, secret)));
+}
+
+/** Only Pulumi can replace the workload of a cluster that has never formed. */
+function formed<Half extends { startsOver?: unknown }>(half: Half): Half {
+  if (!half.startsOver) return half;
+  throw new CodedError(
+    "ETCD_MEMBER_NOT_READY",
+    `the members have not formed a cluster yet. Wait until they are ready. If their config keeps them from starting, correct it, delete ${terms().state}, apply again as a new cluster, and delete the pods`,
+  );
+}
+
+/** Returns whether there may be steps. */
+async function showUsers(
+  cluster: Cluster<DriverPorts>,
+  { state: { finished, passwords }, isReadOnly }: PreviewRequest,
+  whole: PlanSummary & { tokens: TokenWork | undefined },
+): Promise<boolean> {
+  const { ports, spec } = cluster;
+  if (isReadOnly && !reportUsersOfConfig(ports.report, finished, spec)) return false;
+  const last = { spec: finished, secrets: passwords };
+  const found = isReadOnly ? undefined : await planAccounts(ports, spec, last).catch(tolerate("no-answer"));
+  if (!found) ports.report.plan([UNKNOWN_USER_STEPS]);
+  const listing = new Cluster({ ...ports, report: underHeading(ports.report, "Steps for users:") }, spec);
+  return !found || (await reportUsers(listing, found, { previous: finished, whole, isPreview: true })).length > 0;
+}
+
+/** Pulumi shows these lines below their resource. Without a heading, they would look like finished steps. */
+function underHeading(report: DriverPorts["report"], heading: string): DriverPorts["report"] {
+  return overriding(report, {
+    plan: (lines, steps) => report.plan(lines.length > 0 ? [heading, ...lines.map((line) => `  ${line}`)] : [], steps),
+  });
+}

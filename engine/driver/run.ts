@@ -1,0 +1,97 @@
+import { bundleCopyName, maintainsUsers } from "../../config";
+import type { KubeObject } from "../../manifests";
+import { type CertificateSecret, releaseIssuedSecret, releaseTrustBundle } from "../certificates";
+import { awaitOwnIssuer } from "../checks";
+import { Cluster, type KubeCluster, type UpdateRecord } from "../cluster";
+import { copyGiven } from "../sources";
+import { extendTrust, runRollout, settledWorkload } from "../update";
+import { settleAccounts } from "../users";
+import { type Finish, finishUpdate } from "./finish";
+import { type FirstHalf, previewFirstHalf, previewSecondHalf } from "./halves";
+import { type DriverPorts, viewOf } from "./ports";
+import type { UpdatePlan } from "./preview";
+import { secretsOf, type UpdateState, type WholeRequest } from "./state";
+
+/** Does what Pulumi does around the engine: keeps the state, and applies the objects that the engine does not write. */
+export interface Applier {
+  readonly state: UpdateState;
+  /** Whether it has changed an object, so that an earlier plan may be out of date. */
+  readonly hasApplied: boolean;
+  note(change: Partial<UpdateState>): Promise<void>;
+  /** What the members and their certificates need: Services, policies and the cluster's own issuer. */
+  applySupporting(): Promise<void>;
+  applyCertificates(): Promise<void>;
+  /** Replaces all objects with those of the spec. */
+  applyFinal(workload: KubeObject): Promise<void>;
+}
+
+/**
+ * Runs a whole update, in the order of the resources of a Pulumi program. As there, each half is previewed right before
+ * it runs, because only previews run the checks. `plan`: absent if the cluster may have changed since it was made.
+ */
+export async function runUpdate(
+  ports: DriverPorts,
+  { spec, owner }: Omit<WholeRequest, "state">,
+  applier: Applier,
+  plan: UpdatePlan | undefined,
+): Promise<Finish> {
+  const cluster = new Cluster(ports, spec);
+  const { finished: previous, passwords } = applier.state;
+  const possible = [...secretsOf(previous), ...(applier.state.secrets ?? []), ...secretsOf(spec)];
+  const secretsInUse = [...new Map(possible.map((each) => [each.secretName, each])).values()];
+  await applier.note({ isRunning: true, secrets: secretsInUse });
+  await applier.applySupporting();
+  const current = (): UpdatePlan | undefined => (applier.hasApplied ? undefined : plan);
+  const firstRecord = spec.tls && (await runFirstHalf(cluster, owner, applier, current()?.first));
+  const { request, operation, tokens, holdsServer } =
+    (!firstRecord && current()?.second) ||
+    (await previewSecondHalf(viewOf(ports), { spec, owner, state: applier.state }, true));
+  const { steps } = await runRollout(ports, { ...request, planned: operation, tokens, firstRecord }, previous);
+  const finish = await finishUpdate(cluster, { previous, hadSteps: steps.length > 0, hasPipeline: true });
+  const secrets = maintainsUsers(spec)
+    ? await settleAccounts(ports, spec, { spec: previous, secrets: passwords })
+    : undefined;
+  await applier.applyFinal(
+    await cluster.despiteOutage(() => settledWorkload(new Cluster(viewOf(ports), spec), request)),
+  );
+  await releaseUnused(cluster, secretsInUse);
+  await applier.note({
+    finished: spec,
+    isRunning: undefined,
+    secrets: undefined,
+    pausedFrom: holdsServer && (request.formerTls ?? spec.tls),
+    leaves: request.leaves,
+    passwords: secrets,
+    ...(!spec.tls && { trust: undefined }),
+  });
+  return finish;
+}
+
+/** Makes members trust the new CA before any certificate is requested from it. Returns a record of the steps, if any. */
+async function runFirstHalf(
+  cluster: KubeCluster,
+  owner: string,
+  applier: Applier,
+  planned: FirstHalf | undefined,
+): Promise<UpdateRecord | undefined> {
+  const { ports, spec } = cluster;
+  await awaitOwnIssuer(cluster);
+  const request = { spec, owner, previous: applier.state.finished };
+  const { isDue, facts, staleTokens } =
+    planned ?? (await previewFirstHalf(viewOf(ports), request, applier.state.trust));
+  const outcome = isDue ? await extendTrust(ports, { ...request, staleTokens }) : undefined;
+  if (outcome) await applier.note({ trust: { ...facts, settled: outcome.settled } });
+  if (spec.tls?.secrets) for (const { alias } of spec.tls.certificates) await copyGiven(cluster, alias);
+  else await applier.applyCertificates();
+  return outcome;
+}
+
+/** Deletes unused Secrets, each only if it is ours, its Certificate is gone, and no member mounts it. */
+async function releaseUnused(cluster: KubeCluster, earlier: CertificateSecret[]): Promise<void> {
+  const { ports, spec } = cluster;
+  const kept = secretsOf(spec).map(({ secretName }) => secretName);
+  for (const secret of earlier.filter(({ secretName }) => !kept.includes(secretName)))
+    await releaseIssuedSecret(ports, secret);
+  if (!spec.tls && (await cluster.get("v1", "ConfigMap", bundleCopyName(spec))))
+    await releaseTrustBundle(ports, spec, undefined);
+}

@@ -1,0 +1,86 @@
+import { PLAIN, type Stage, stageOf, TEMPLATE_HASH } from "../../manifests";
+import type { Observation } from "../cluster";
+import type { RollingRestart } from "../plan";
+import { type LivePod, tolerate } from "../ports";
+import { hashOf, isDown, offeredDefaults, type Rendering, sameStage } from "../restarts";
+import { revisionOf } from "../x509";
+import type { Repair } from "./find";
+import { relayMounts } from "./unfit";
+
+/* Which members a repair restarts, in which order, and on which template. */
+
+/** The rolling restarts of a repair. With a relay: that member, then the others, and then that member again. */
+export async function phasesOf(observation: Observation, repair: Repair): Promise<Repair[]> {
+  if (!repair.relays) return [repair];
+  const [first, ...rest] = await repairOrder(observation, repair.members);
+  const { relay, others } = relayMounts(observation, observation.liveTls!);
+  return [
+    { ...repair, members: [first!], pauses: false, tls: relay },
+    { ...repair, members: rest, tls: others },
+    { ...repair, members: [first!], pauses: false, tls: others, relays: false },
+  ];
+}
+
+/** Renders the members as they run, with the repair's trust bundle. */
+export function repairRendering(owner: string, observation: Observation, repair: Repair): Rendering {
+  const { bundle: pem, coming, tls = observation.liveTls } = repair;
+  const offered = offeredDefaults(observation);
+  return {
+    spec: observation.cluster.spec,
+    owner,
+    offered,
+    trustRevision: revisionOf({ pem, coming }),
+    ...(tls && { tls }),
+  };
+}
+
+/** The stage of the workload's template. */
+export function currentStage({ workload }: Observation): Stage {
+  return stageOf(workload?.templateAnnotations) ?? PLAIN;
+}
+
+/**
+ * The stage of the members to restart, which the repair keeps. Another stage would need other peer URLs, and there may
+ * be no member that can register them. During a rolling restart, the template may already be on another stage.
+ */
+export function repairStage(observation: Observation, { members }: Repair): Stage {
+  const pod = observation.pods.find(({ name }) => members.includes(name));
+  return stageOf(pod?.annotations) ?? currentStage(observation);
+}
+
+export function repairRestart(observation: Observation, repair: Repair): RollingRestart {
+  return { reason: "repair", number: 1, of: 1, to: repairStage(observation, repair) };
+}
+
+/**
+ * Members that are down and whose settings differ from the repair's. They restart even if they already have its CAs,
+ * because an earlier repair may have given them a config with which they cannot start.
+ */
+export function downWithOtherSettings(owner: string, observation: Observation, repair: Repair): string[] {
+  const stage = repairStage(observation, repair);
+  const hash = hashOf(repairRendering(owner, observation, repair), stage);
+  const isOnStage = ({ annotations }: LivePod): boolean => sameStage(stageOf(annotations) ?? PLAIN, stage);
+  return observation.pods
+    .filter((pod) => isDown(pod) && isOnStage(pod) && pod.annotations[TEMPLATE_HASH] !== hash)
+    .map(({ name }) => name);
+}
+
+/** The order of the restarts: members that are down first, then from the highest ordinal down, the leader last. */
+export async function repairOrder({ cluster, pods }: Observation, names: string[]): Promise<string[]> {
+  const left = pods.filter(({ name }) => names.includes(name));
+  const turns = await Promise.all(
+    left.map(async (pod) => {
+      // A process that has just started may be part of the quorum before its pod is ready.
+      if (!pod.ready || pod.terminating) return pod.running ? 0 : -1;
+      return (await cluster.publicStatus(pod).catch(tolerate("no-answer")))?.leads ? 2 : 1;
+    }),
+  );
+  const turnOf = new Map(left.map(({ name }, index) => [name, turns[index]!]));
+  return [...left]
+    .sort((a, b) => turnOf.get(a.name)! - turnOf.get(b.name)! || b.ordinal - a.ordinal)
+    .map(({ name }) => name);
+}
+
+export function majorityOf(replicas: number): number {
+  return Math.floor(replicas / 2) + 1;
+}

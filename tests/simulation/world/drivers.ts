@@ -1,0 +1,151 @@
+import { PULUMI_TERMS, parseHosts, parseSpec } from "../../../config";
+import { failureText } from "../../../engine";
+import { BASE as COMMON, GitOpsStory } from "./gitops";
+import { HostsScenario } from "./hosts/scenario";
+import { authority, issue } from "./leaves";
+import { preview, upWithoutPreview } from "./program";
+import { Deployment, DynamicState } from "./pulumi";
+import { Scenario } from "./scenario";
+import { BEGINNING } from "./timeline";
+
+/*
+ * The three ways to run an update, behind one interface. `job` is a preview followed by an update, and returns what its
+ * user sees. `tls: SUPPLIED` stands for certificates from elsewhere, which `supply` writes.
+ */
+
+/** The simulated hosts have this release. */
+const VERSION = { version: "3.7.5" };
+const BASE = { ...COMMON, ...VERSION };
+
+export const DAY_MS = 86_400_000;
+export const SUPPLIED = { secrets: { server: "given-x-server", peer: "given-x-peer", client: "given-x-client" } };
+
+let serial = 1000;
+
+/** Certificates for the names of `spec`. Their age and lifetime, and the age of their one-year CA, are in days. */
+function certificatesFor(spec, { ca = "corp", caAge = 100, age = 0, lifetime = 90, usages, intermediateEnds }) {
+  const signer = authority(ca, 0, BEGINNING - caAge * DAY_MS);
+  const signsWith =
+    intermediateEnds && signer.intermediate("below", { notAfter: new Date(BEGINNING + intermediateEnds * DAY_MS) });
+  const leaves = spec.tls.certificates.map(({ alias, dnsNames, ipAddresses }) => {
+    const wish = { commonName: "root", dnsNames, ipAddresses, duration: `${lifetime * 24}h` };
+    return [alias, issue(signer, wish, serial++, BEGINNING - age * DAY_MS, { usages, signsWith })];
+  });
+  return { ca: signer.certificate, leaves: Object.fromEntries(leaves) };
+}
+
+const codeIn = (error) => /^ETCD_\w+/.exec(error.printed ?? failureText(error))[0];
+
+class OnKubernetes {
+  get world() {
+    return this.scenario.world;
+  }
+
+  supply(terms) {
+    const { ca, leaves } = certificatesFor(parseSpec({ ...BASE, tls: { issuer: {} } }).spec, terms);
+    for (const [alias, name] of Object.entries(SUPPLIED.secrets))
+      this.world.certManager.giveSecret(name, { ...leaves[alias], ca });
+  }
+
+  setLastSnapshot(time) {
+    const status = { lastSuccessfulTime: new Date(time).toISOString() };
+    this.world.surroundings.set("CronJob/db", { kind: "CronJob", metadata: { name: "db" }, status });
+  }
+}
+
+/** Pulumi shows the preview's lines, and the program fails if this update has recorded outages. */
+async function pulumiJob(world, { preview: runPreview, update, outputs }) {
+  const [startedAt, seen] = [world.now(), { plan: [], warnings: [], errors: [], exit: 0 }];
+  try {
+    const { notes, warnings } = await runPreview();
+    Object.assign(seen, { plan: notes.filter((line) => !warnings.includes(line)), warnings });
+    if (!update) return seen;
+    seen.warnings.push(...(await update()).warnings);
+    const { at = 0, lines } = outputs().outages ?? {};
+    return at >= startedAt ? { ...seen, errors: lines, exit: "ETCD_OUTAGE_NEAR" } : seen;
+  } catch (error) {
+    return { ...seen, errors: error.message.split("\n"), exit: codeIn(error) };
+  }
+}
+
+export class PulumiDriver extends OnKubernetes {
+  async begin() {
+    this.scenario = await Scenario.settled(parseSpec(BASE).spec);
+    return this;
+  }
+
+  job(config, { isPreview, account = (ports) => ports } = {}) {
+    const { faults, state, world } = this.scenario;
+    const { spec } = parseSpec({ ...BASE, ...config });
+    world.certManager.updatedAt = world.now();
+    world.data.update = { spec, startedAt: world.now() };
+    return pulumiJob(world, {
+      preview: () => faults.run((ports) => preview(account(ports), spec, state)),
+      update: !isPreview && (() => faults.run((ports) => upWithoutPreview(ports, spec, state))),
+      outputs: () => state.dynamic.outputs("membership"),
+    });
+  }
+}
+
+export class CommandDriver extends OnKubernetes {
+  async begin() {
+    // With the same terms, the same message is the same text.
+    this.scenario = await GitOpsStory.running(VERSION, { terms: PULUMI_TERMS });
+    return this;
+  }
+
+  async job(config, options) {
+    const failure = await this.scenario.update({ ...VERSION, ...config }, options).then(
+      () => undefined,
+      (error) => error,
+    );
+    const { lines, warnings } = this.scenario;
+    const shown = lines.includes("Updating:") ? lines.slice(0, lines.indexOf("Updating:")) : lines;
+    const plan = shown.filter((line) => !warnings.includes(line));
+    return { plan, warnings, errors: failure?.message.split("\n") ?? [], exit: failure ? codeIn(failure) : 0 };
+  }
+}
+
+export class HostsDriver {
+  scenario = new HostsScenario(3, []);
+  state = new DynamicState();
+  hosts = this.world.spec.hosts.members.map(({ name, address }) => ({ name, address }));
+
+  get world() {
+    return this.scenario.world;
+  }
+
+  async begin() {
+    await this.job({});
+    return this;
+  }
+
+  specOf({ tls, backup, ...config }) {
+    const { namespace: _, ...base } = BASE;
+    const more = { ...(tls && { tls: {} }), ...(backup && { backup: { ...backup, directory: "/backups" } }) };
+    return parseHosts({ ...base, hosts: this.hosts, ...config, ...more }, ["server", "peer", "client"]).spec;
+  }
+
+  supply(terms) {
+    this.supplied = certificatesFor(this.specOf({ tls: SUPPLIED }), terms);
+  }
+
+  setLastSnapshot(time) {
+    const name = `db-${new Date(time).toISOString().replace(/[-:]|\.\d+/g, "")}.db`;
+    for (const { data } of this.world.machines) data.snapshots.add(name);
+  }
+
+  job(config, { isPreview } = {}) {
+    const spec = this.specOf(config);
+    const inputs = { spec, access: { hosts: [] }, owner: "organization/etcd/test", ...(spec.tls && this.supplied) };
+    this.world.data.update = { spec, startedAt: this.world.now() };
+    const deploy = (dryRun) => () =>
+      this.scenario.faults.run(spec, undefined, async (ports) => {
+        const run = new Deployment(ports, this.state, dryRun);
+        await run.declare("hosts", inputs);
+        return { notes: run.lines, warnings: run.warnings };
+      });
+    const outputs = () => this.state.outputs("hosts");
+    return pulumiJob(this.world, { preview: deploy(true), update: !isPreview && deploy(false), outputs });
+  }
+}

@@ -28,6 +28,8 @@ export { MADE_FOR } from "./secrets";
 export { isRegisteredAt, MOST_MEMBERS, namedOrdinal, ordinalOf, readSize, type Size } from "./size";
 export { carryOutSteps, type StepwiseChange } from "./stepwise";
 export { awaitTemplate, refuseForeignTemplate } from "./template";
+export { changesOf, changesText, isWatched, lateChange, lateChangeText, TemplateChanged } from "./template-changes";
+export { changedFields, hasField, isStamp } from "./template-fields";
 export {
   type NamedCluster,
   pruneBundle,

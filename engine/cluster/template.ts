@@ -1,5 +1,6 @@
 import type { LiveWorkload } from "../ports";
 import type { Cluster } from "./cluster";
+import { changesOf, TemplateChanged } from "./template-changes";
 import { FatalError } from "./wait";
 
 /** Waits until the workload's controller has seen an applied template. Returns the workload with its new revision. */
@@ -13,15 +14,13 @@ export function awaitTemplate(cluster: Cluster): Promise<LiveWorkload> {
 }
 
 /**
- * Throws `FatalError` if the workload's template is not the update's, because a restarted member would start with it.
- * If that cannot be determined yet, returns the reason.
+ * Throws `TemplateChanged` if the workload's template is not the update's, because a restarted member would start with
+ * it. If that cannot be determined yet, returns the reason. `own`: the workload that the update has set, or its revision.
  */
-export function refuseForeignTemplate(live: LiveWorkload | undefined, revision: string): string | undefined {
+export function refuseForeignTemplate(live: LiveWorkload | undefined, own: LiveWorkload | string): string | undefined {
   if (live === undefined) return undefined;
   if (live.observedGeneration < live.generation) return "the workload's controller has not seen its latest change yet";
+  const [revision, before] = typeof own === "string" ? [own] : [own.updateRevision, own];
   if (live.updateRevision === revision) return undefined;
-  throw new FatalError(
-    "ETCD_CHANGED_EXTERNALLY",
-    `${live.kind} ${live.object.metadata.name} has the template ${live.updateRevision} instead of ${revision}: somebody else has changed it; run the update again`,
-  );
+  throw new TemplateChanged(live, changesOf(live, before));
 }

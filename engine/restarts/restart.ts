@@ -1,13 +1,14 @@
 import type { Stage } from "../../manifests";
-import { type Cluster, DeadlineError, FatalError, restoreFromCopy, watchingMemberProgress } from "../cluster";
+import { type Cluster, DeadlineError, restoreFromCopy, watchingMemberProgress } from "../cluster";
 import { guardBootstrap, isUnknownMember, replaceAdvice, waitsForConfigMap, withAdvice } from "../data";
 import type { LivePod } from "../ports";
+import type { FollowedTemplate } from "./followed-template";
 
-/** Waits until a pod's replacement is ready with this revision and stage. Every poll passes all pods to `watch`. */
+/** Waits until a pod's replacement is ready with this template and stage. Every poll passes all pods to `watch`. */
 export function awaitNewPod(
   cluster: Cluster,
   { name, uid: oldUid }: { name: string; uid: string | undefined },
-  revision: string,
+  template: FollowedTemplate,
   stage: Stage,
   watch?: (pods: LivePod[]) => Promise<void>,
 ): Promise<void> {
@@ -17,11 +18,8 @@ export function awaitNewPod(
     const pod = pods.find((candidate) => candidate.name === name);
     if (!pod) return "its pod has not been created again";
     if (pod.uid === oldUid) return "its old pod is still there";
-    if (pod.revision !== revision)
-      throw new FatalError(
-        "ETCD_CHANGED_EXTERNALLY",
-        `${name} came back on revision ${pod.revision} instead of ${revision}: somebody else has changed the workload; run the update again`,
-      );
+    const unconfirmed = await template.confirm(pod);
+    if (unconfirmed) return unconfirmed;
     // Somebody may have deleted the ConfigMap since the rolling restart began.
     if (await waitsForConfigMap(cluster, [pod])) {
       await guardBootstrap(cluster, stage.peer);

@@ -3,7 +3,8 @@ import { PLAIN, peerScheme, type Stage, stageOf } from "../../manifests";
 import type { Cluster, Journal } from "../cluster";
 import { keepsVolume } from "../data";
 import { HealthCheck, mayVote, memberAt, tryStop } from "../members";
-import { type LivePod, type LiveWorkload, tolerate } from "../ports";
+import { type LivePod, tolerate } from "../ports";
+import type { FollowedTemplate } from "./followed-template";
 import { BOTH_SCHEMES, urlsWith } from "./peer-urls";
 import { awaitNewPod } from "./restart";
 
@@ -14,8 +15,8 @@ export class RollbackRestarter {
 
   constructor(
     private readonly cluster: Cluster,
-    /** The workload with the previous template, whose stage is `stage`. */
-    private readonly workload: LiveWorkload,
+    /** The previous template, whose stage is `stage`. */
+    private readonly template: FollowedTemplate,
     private readonly stage: Stage,
     private readonly journal: Journal,
   ) {}
@@ -40,19 +41,21 @@ export class RollbackRestarter {
       const coming = await cluster.wait("ETCD_QUORUM_AT_RISK", "the cluster to be healthy", advance);
       if (coming.length === 0) return back;
       for (const name of coming)
-        await awaitNewPod(cluster, { name, uid: stopped.get(name) }, this.workload.updateRevision, this.stage);
+        await awaitNewPod(cluster, { name, uid: stopped.get(name) }, this.template, this.stage);
       back.push(...coming);
     }
   }
 
   /** Stops the next members. Returns a reason to wait, if there is one. */
   private async stopNext(left: LivePod[], all: LivePod[]): Promise<string | undefined> {
-    const { cluster, workload, journal, stopped } = this;
+    const { cluster, template, journal, stopped } = this;
     const down = left.filter((pod) => !mayVote(pod));
     for (const pod of down.length > 0 ? down : (await this.followersFirst(left)).slice(0, 1)) {
       // Registration needs a quorum, which may depend on the members that are down, so it may fail for them.
       await (mayVote(pod) ? this.register(pod, all) : this.register(pod, all).catch(tolerate("no-answer")));
-      const problem = await tryStop(cluster, { reason: "rollback", pod, workload, journal });
+      const problem = await template.despiteStamps((workload) =>
+        tryStop(cluster, { reason: "rollback", pod, workload, journal }),
+      );
       if (problem) return `${pod.name} cannot restart yet: ${problem}`;
       stopped.set(pod.name, pod.uid);
     }

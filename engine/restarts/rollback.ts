@@ -13,6 +13,7 @@ import { withAdvice } from "../data";
 import { remedyFor } from "../members";
 import { isFailure, type LivePod } from "../ports";
 import { FailureWatch, isDown, isFailing, isStuck } from "./down";
+import { FollowedTemplate } from "./followed-template";
 import { type History, previousTemplate } from "./previous-template";
 import { takeBack } from "./revert-repair";
 import { RollbackRestarter } from "./rollback-restarts";
@@ -47,6 +48,8 @@ export class Rollback {
   private served: { pod: LivePod; isSameRelease: boolean } | undefined;
   /** The revision of the new template; absent until it is set. */
   private revision: string | undefined;
+  /** The new template, if the caller follows its stamps. */
+  private followed: FollowedTemplate | undefined;
   /** Members whose sidecar has failed. Their pods are briefly ready between crashes. */
   private readonly withFailedSidecar = new Set<string>();
 
@@ -60,8 +63,11 @@ export class Rollback {
   }
 
   /** Call this with every observation once the template is set. Throws `CannotStart` when it is time to roll back. */
-  watch(revision: string, pods: LivePod[], versions?: LiveVersions): void {
+  watch(template: FollowedTemplate | string, live: LivePod[], versions?: LiveVersions): void {
+    const revision = typeof template === "string" ? template : template.workload.updateRevision;
     this.revision = revision;
+    if (typeof template !== "string") this.followed = template;
+    const pods = live.map((pod) => this.withoutStamps(pod));
     for (const each of pods)
       if (each.revision === revision && each.failure?.isSidecar) this.withFailedSidecar.add(each.name);
     const pod = pods.find((each) => each.ready && each.revision !== revision);
@@ -90,7 +96,7 @@ export class Rollback {
     if (!isOverdue && !(error instanceof CannotStart)) return error;
     const { template } = this.cluster.platform.words;
     try {
-      const pods = await this.cluster.pods();
+      const pods = (await this.cluster.pods()).map((pod) => this.withoutStamps(pod));
       const stuck = pods.filter((pod) => pod.revision === this.revision && isStuck(pod));
       if (stuck.length > 0 && error.failureCode === "ETCD_MEMBER_NOT_READY")
         error.message = new CannotStart(this.cluster, stuck).message;
@@ -108,6 +114,11 @@ export class Rollback {
       error.message += `\nThe previous ${template} has not helped: ${failedStep(second).message}`;
     }
     return error;
+  }
+
+  /** A pod from before a stamp has the new settings too, so it is no witness for the previous ones. */
+  private withoutStamps(pod: LivePod): LivePod {
+    return this.followed?.hasMade(pod) ? { ...pod, revision: this.revision! } : pod;
   }
 
   private async wayBack(pods: LivePod[]): Promise<RollbackTarget | undefined> {
@@ -153,13 +164,14 @@ export class Rollback {
     cluster.ports.report.progress?.(
       `${members.join(", ")} cannot start, so the update restores the previous ${template}`,
     );
-    refuseForeignTemplate(await cluster.workload(), this.revision!);
+    const live = await cluster.workload();
+    if (!this.followed?.follow(live)) refuseForeignTemplate(live, this.followed?.workload ?? this.revision!);
     await cluster.retry(`the previous ${template} to be set`, () => cluster.platform.members.setTemplate(manifest));
-    const workload = await awaitTemplate(cluster);
+    const previous = new FollowedTemplate(cluster, manifest, await awaitTemplate(cluster));
     const mustGoBack = (pod: LivePod): boolean =>
-      pod.revision === this.revision &&
+      this.withoutStamps(pod).revision === this.revision &&
       (hasFailed(pod) || this.withFailedSidecar.has(pod.name) || (members.includes(pod.name) && !pod.ready));
-    const restarted = await new RollbackRestarter(cluster, workload, stageOf(witness.annotations)!, this.journal).run(
+    const restarted = await new RollbackRestarter(cluster, previous, stageOf(witness.annotations)!, this.journal).run(
       mustGoBack,
     );
     return [...new Set([...members, ...restarted])].sort();

@@ -13,10 +13,11 @@ import {
   votingHealth,
 } from "../members";
 import { displayText, type MoveLeader, type RestartAction } from "../plan";
-import { expected, type LivePod, type LiveWorkload } from "../ports";
+import { expected, type LivePod } from "../ports";
 import { awaitPodObjects } from "../scheduling";
 import { decide, isFullyHealthy, type RestartObservation, type Wait } from "./decide";
 import { isDown } from "./down";
+import { FollowedTemplate } from "./followed-template";
 import { memberStates } from "./member-states";
 import type { RestartTarget } from "./next-step";
 import { BOTH_SCHEMES, urlsWith } from "./peer-urls";
@@ -38,8 +39,8 @@ interface DecidedStep {
 /** Runs one rolling restart: observes the members, decides, performs one step, and repeats until no step is left. */
 export class RollingRestarter {
   private readonly target: RestartTarget;
-  /** The workload with the new template; absent until that is set. */
-  private workload: LiveWorkload | undefined;
+  /** The new template; absent until it is set. */
+  private template: FollowedTemplate | undefined;
   private last: RestartAction | undefined;
   /** The member that most recently handed over leadership. */
   private previousLeader: string | undefined;
@@ -98,14 +99,13 @@ export class RollingRestarter {
    * come.
    */
   private async handleFailingPods(pods: LivePod[], isHeldUp: boolean, versions?: LiveVersions): Promise<void> {
-    const { cluster, plan } = this;
-    const revision = this.workload?.updateRevision;
-    if (revision === undefined) return;
-    this.rollback.watch(revision, pods, versions);
-    if (!isHeldUp || !pods.some((pod) => pod.revision === revision && pod.running && !pod.failure)) return;
-    for (const pod of pods.filter((each) => each.revision !== revision && isDown(each) && each.failure?.repeats)) {
+    const { cluster, plan, template } = this;
+    if (!template) return;
+    this.rollback.watch(template, pods, versions);
+    if (!isHeldUp || !pods.some((pod) => template.hasMade(pod) && pod.running && !pod.failure)) return;
+    for (const pod of pods.filter((each) => !template.hasMade(each) && isDown(each) && each.failure?.repeats)) {
       if (!(await keepsVolume(cluster, pod))) continue;
-      if (await tryStop(cluster, { reason: "revival", pod, workload: this.workload! })) continue;
+      if (await template.despiteStamps((workload) => tryStop(cluster, { reason: "revival", pod, workload }))) continue;
       const step = rollingStep(plan.rolling, { kind: "restart", member: pod.name });
       this.journal.note(step, "RestartEtcdPods", "it was down", { member: pod.name, durationMs: 0, wasLeader: false });
     }
@@ -114,6 +114,7 @@ export class RollingRestarter {
   private async observe(check: HealthCheck): Promise<RestartObservation> {
     const { cluster } = this;
     const [workload, pods] = await Promise.all([cluster.workload(), cluster.pods()]);
+    this.template?.follow(workload);
     const listed = early(cluster.members(pods));
     const versions = early(readVersions(cluster, pods));
     const down = await fixedByRestart(
@@ -126,7 +127,7 @@ export class RollingRestarter {
     const members = answer instanceof Error ? undefined : answer;
     const silence = answer instanceof Error && pods.some(({ ready }) => ready) ? answer.message : undefined;
     const states = memberStates(cluster.spec, { workload, pods, members });
-    const state = { members: states, leader: health.leader, templateSet: this.workload !== undefined };
+    const state = { members: states, leader: health.leader, templateSet: this.template !== undefined };
     return { workload, pods, members: members ?? [], silence, versions: await versions, state, down, health };
   }
 
@@ -181,8 +182,8 @@ export class RollingRestarter {
       },
     );
     await cluster.platform.members.setTemplate(this.manifest);
-    this.workload = await awaitTemplate(cluster);
-    const { generation, updateRevision } = this.workload;
+    this.template = new FollowedTemplate(cluster, this.manifest, await awaitTemplate(cluster));
+    const { generation, updateRevision } = this.template.workload;
     if (plan.steps.some(({ kind }) => kind === "template") || turn.observed.workload?.generation !== generation)
       this.journal.note(
         rollingStep(plan.rolling, { kind: "template" }),
@@ -223,11 +224,11 @@ export class RollingRestarter {
   private async restart(member: string, turn: DecidedStep): Promise<void> {
     const { pods, health: before } = turn.observed;
     const { spec, ports } = this.cluster;
-    const workload = this.workload!;
+    const template = this.template!;
     if (before.leader === member && spec.replicas > 1)
       throw new FatalError("ETCD_QUORUM_AT_RISK", `${member} is the leader, and no other ready voter can take over`);
     await awaitPeerResolvable(this.cluster, before, member);
-    const updated = pods.filter(({ revision }) => revision === workload.updateRevision);
+    const updated = pods.filter(({ revision }) => revision === template.workload.updateRevision);
     this.journal.beginRestart(
       rollingStep(this.plan.rolling, { kind: "restart", member }),
       updated.length + 1,
@@ -251,7 +252,7 @@ export class RollingRestarter {
         return;
       }
     }
-    await awaitNewPod(this.cluster, { name: member, uid: pod?.uid }, workload.updateRevision, this.target.to, (now) =>
+    await awaitNewPod(this.cluster, { name: member, uid: pod?.uid }, template, this.target.to, (now) =>
       this.handleFailingPods(now, true),
     );
     this.restarted = { member, startedAt };
@@ -267,7 +268,9 @@ export class RollingRestarter {
     if (!pod) return { done: "stopped" };
     // The plan has no leader transfer to the old members of a migration, so pass a journal to let `stopMember` do it.
     const journal = cluster.spec.replicas === 1 ? this.journal : undefined;
-    return stopMember(cluster, { reason: "rolling-restart", pod, workload: this.workload!, health, journal });
+    return this.template!.despiteStamps((workload) =>
+      stopMember(cluster, { reason: "rolling-restart", pod, workload, health, journal }),
+    );
   }
 
   private completeRestart(): void {

@@ -24,7 +24,7 @@ export async function proveRestart(cluster: Cluster, restart: Restart): Promise<
     const { rule, fix } = deletedClaim(cluster.spec, pod.name);
     throw new FatalError("ETCD_RESTART_BLOCKED", `${rule}. ${fix}`);
   }
-  return refuseForeignTemplate(live, workload.updateRevision) ?? restartProblem ?? rejection;
+  return refuseForeignTemplate(live, workload) ?? restartProblem ?? rejection;
 }
 
 async function prepareLook(

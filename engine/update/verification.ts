@@ -1,7 +1,16 @@
 import { certificateOf, endpointsOf, keyName, memberHost, memberName, peerUrl, withoutPeerService } from "../../config";
 import { finalStage, peerScheme, TEMPLATE_HASH } from "../../manifests";
 import { explainFailure } from "../checks";
-import { CALL_DEADLINE_MS, type Cluster, FatalError, type KubeCluster, ordinalOf, readBundle } from "../cluster";
+import {
+  CALL_DEADLINE_MS,
+  type Cluster,
+  FatalError,
+  type KubeCluster,
+  lateChange,
+  lateChangeText,
+  ordinalOf,
+  readBundle,
+} from "../cluster";
 import { readHealth, withSplitAdvice } from "../members";
 import { explainStartTimeout, startMembers } from "../operations/create";
 import type { LivePod, LiveWorkload, MemberAddress, ProbeTarget } from "../ports";
@@ -45,9 +54,11 @@ export async function verifyFirstStart(cluster: KubeCluster): Promise<Membership
 async function awaitVerified(cluster: Cluster, knocks: boolean): Promise<MembershipFacts> {
   const look = async () => {
     cluster.forgetCredentials();
-    const { reasons, facts, changed, isCorrupt } = await inspectMembership(cluster, knocks);
+    const { reasons: all, facts, changed, stamped, isCorrupt } = await inspectMembership(cluster, knocks);
+    const reasons = all.filter((reason) => reason !== stamped);
     if (isCorrupt) throw new FatalError("ETCD_DATA_CORRUPT", reasons.join("; "));
     if (changed !== undefined) throw new FatalError("ETCD_CHANGED_EXTERNALLY", changed);
+    if (reasons.length === 0 && stamped) cluster.ports.report.warn?.(stamped);
     return reasons.length === 0 && facts ? { done: facts } : reasons.join("; ");
   };
   return cluster.wait("ETCD_MEMBER_NOT_READY", "the members to be verified", look, { intervalMs: 500 });
@@ -60,6 +71,8 @@ export interface Inspection {
   facts?: MembershipFacts;
   /** Set if the workload was changed after the rollout, which waiting cannot fix. Repeats that entry of `reasons`. */
   changed?: string;
+  /** Set if a tool such as Reloader has asked for new pods since the rollout. Repeats that entry of `reasons`. */
+  stamped?: string;
   isCorrupt?: true;
 }
 
@@ -87,8 +100,11 @@ export async function inspectMembership(cluster: Cluster, knocks = true): Promis
   const verdict = await readHealth(cluster);
   if (!verdict.isHealthy) return { reasons: verdict.reasons, ...(verdict.isCorrupt && { isCorrupt: true }) };
   const { workload, pods } = verdict.seen!;
-  const old = pods.filter(({ revision }) => revision !== workload.updateRevision);
+  const late = lateChange(workload, pods);
+  const old = pods.filter((pod) => pod.revision !== workload.updateRevision && !late?.pods.includes(pod));
   const reasons = old.map((pod) => outdated(pod, workload));
+  const byOthers = late && { [late.isStamp ? "stamped" : "changed"]: lateChangeText(workload, late) };
+  reasons.push(...Object.values(byOthers ?? {}));
   const changed = old.find((pod) => isChangedAfterRollout(pod, workload));
   for (let ordinal = 0; ordinal < spec.replicas; ordinal++) {
     const name = memberName(spec, ordinal);
@@ -112,7 +128,7 @@ export async function inspectMembership(cluster: Cluster, knocks = true): Promis
     .map(({ name, id, peerUrls, clientUrls }) => ({ name, id, peerUrls, clientUrls }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const facts = await describe(cluster, members);
-  return { reasons, facts, ...(changed && { changed: outdated(changed, workload) }) };
+  return { reasons, facts, ...(changed && { changed: outdated(changed, workload) }), ...byOthers };
 }
 
 interface Attempt {

@@ -9,7 +9,7 @@ import {
   issuerWarnings,
   refuseForeign,
 } from "../checks";
-import { type Cluster, early, FatalError, isOnKubernetes, type Observation, pruneBundle, refuse } from "../cluster";
+import { type Cluster, early, FatalError, isOnKubernetes, type Observation, refuse } from "../cluster";
 import { planNewCluster } from "../operations/create";
 import { resumeMigration } from "../operations/migrate";
 import { planSize, sizePlanStep } from "../operations/resize";
@@ -21,6 +21,7 @@ import { noteStaleTokens } from "../users";
 import type { Trust } from "../x509";
 import { CHECKS_AFTER, CHECKS_BEFORE, warnWithoutQuorum } from "./checks";
 import { Execution } from "./execution";
+import { tidyUp, withoutLateStamps } from "./late-changes";
 import { afterCertificates } from "./order";
 import { checkPods } from "./pods";
 import { relabelKeptObjects } from "./relabel";
@@ -68,9 +69,7 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
     await running.do(syncMetadata);
     await afterCertificates(running, await firstHalf(), renewed);
     if (start !== "new") {
-      await assertNoStepsLeft(cluster, request);
-      // Every member runs with the newest revision of the trust bundle by now, so the older ones can be removed.
-      if (spec.tls) await pruneBundle(cluster);
+      await tidyUp(cluster, (await assertNoStepsLeft(cluster, request)).workload);
       running.forget();
       await running.do(dropSecrets);
       const pause = spec.tls?.pauseCAChange ? ", which pauses CA rotations" : "";
@@ -147,20 +146,25 @@ function unknownTls({ namespace, name }: EtcdSpec): string {
  * Throws if any steps are left: somebody may have changed the workload or the members during the last rolling restart.
  * If somebody has just deleted a member's pod, this waits for it, since it comes back with the new template.
  */
-async function assertNoStepsLeft(cluster: Cluster, request: UpdateRequest): Promise<void> {
-  const left = await cluster.wait("ETCD_MEMBER_NOT_READY", "every member to be back after the last step", async () => {
-    const state = await lookAt(cluster, request);
-    const { observation } = state;
-    const { steps } = planFinal(request, state).plan;
-    const lines = [...steps, ...planSize(observation, request.spec).steps.map(sizePlanStep)].map((step) =>
-      displayText(step),
-    );
-    const down = memberStates(observation.cluster.spec, observation).find(({ ready }) => !ready);
-    return lines.length > 0 && down ? `${down.name} is not ready` : { done: lines };
-  });
+async function assertNoStepsLeft(cluster: Cluster, request: UpdateRequest): Promise<Observation> {
+  const [left, last] = await cluster.wait(
+    "ETCD_MEMBER_NOT_READY",
+    "every member to be back after the last step",
+    async () => {
+      const state = withoutLateStamps(await lookAt(cluster, request));
+      const { observation } = state;
+      const { steps } = planFinal(request, state).plan;
+      const lines = [...steps, ...planSize(observation, request.spec).steps.map(sizePlanStep)].map((step) =>
+        displayText(step),
+      );
+      const down = memberStates(observation.cluster.spec, observation).find(({ ready }) => !ready);
+      return lines.length > 0 && down ? `${down.name} is not ready` : { done: [lines, observation] as const };
+    },
+  );
   if (left.length > 0)
     throw new FatalError(
       "ETCD_CHANGED_EXTERNALLY",
       `the update has ended, but these steps are left: ${left.join("; ")}. Run the update again`,
     );
+  return last;
 }

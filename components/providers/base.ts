@@ -14,6 +14,7 @@ import {
   tolerate,
   viewOf,
 } from "../../engine";
+import type { AlteredObject } from "../state/altered";
 import { appliesNothing } from "../state/cli-command";
 import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
 import { configureAccess } from "./access";
@@ -22,6 +23,9 @@ import { mayDeleteUnreachable } from "./delete-unreachable";
 import { logged } from "./engine-log";
 import { EngineReport } from "./report";
 import { Command, type Session } from "./session";
+
+/** What a program reads from the state about its Kubernetes objects. */
+export type RecordedState = RecordedObjects & { altered?: AlteredObject[] };
 
 /** Inputs of every dynamic resource. Changing them affects at most the state, never the cluster. */
 export interface CommonInputs {
@@ -32,7 +36,7 @@ export interface CommonInputs {
   /** The spec that later resources will get, so that reads can start early. `check` removes it from the inputs. */
   coming?: EtcdSpec;
   /** The Kubernetes objects in the state. Only a component's first resource gets it. `check` removes it from the inputs. */
-  recorded?: RecordedObjects;
+  recorded?: RecordedState;
   /** The Kubernetes cluster of an explicit provider. If absent, the stack config or kubectl's context applies. */
   connection?: Connection;
   /** The prefix of config keys in messages, if it is not `etcd`. It is stored, because a destroy does not run the program. */

@@ -5,6 +5,7 @@ import { guardPorts } from "./machines/guard-ports";
 import { portsFor } from "./ports";
 
 export type { ExistingObject, ExistingObjects, RecordedObjects } from "../../engine";
+export type { RecordedState } from "./base";
 export type { Connection } from "./connection";
 export const hosts = guardingMachines(hostRollout, guardPorts);
 export const {

@@ -28,6 +28,7 @@ import { holder } from "./access";
 import { isReadOnlyPreview } from "./account";
 import { type CommonInputs, ifKnown, isUnknown, type Methods } from "./base";
 import { type Corrections, findCorrections, seededLine } from "./corrections";
+import { findFailedWrites } from "./failed-writes";
 import { assertUnmoved } from "./moved";
 import type { ProviderPorts } from "./ports";
 import { checkRoute, claimPlace, type Preflight, reviewWorkload } from "./preflight";
@@ -151,6 +152,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
       ...((await isReadOnly) && { readOnlyPreview: true }),
       adopts,
       existing: await existing,
+      failedWrites: coming && (await findFailedWrites(ports, objectsOf(coming), news, session)),
       defaultVersion: running ?? defaultVersion,
       ...(workload && { liveness: livenessOf(workload) }),
       backupSize: (isSizeOpen ? await deployedBackupSize(ports, place) : undefined) ?? backupSize,
@@ -196,6 +198,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     ((olds.formerService ?? news.formerService) !== undefined && !same(olds.place, news.place)) ||
     news.remakesBackupClaim === true ||
     news.seeded !== undefined ||
+    news.failedWrites !== undefined ||
     news.reclaims === true ||
     news.adopts === true,
 };

@@ -24,6 +24,8 @@ export interface Preflight {
   shares?: boolean;
   /** The objects that Pulumi imports, or has imported. */
   existing?: ExistingObjects | undefined;
+  /** See `findFailedWrites`. */
+  failedWrites?: string[] | undefined;
 }
 
 type Inputs = Partial<CommonInputs> & Preflight & { place?: WorkloadPlace };
@@ -59,7 +61,9 @@ export function reviewWorkload(
   news: Inputs,
 ): Preflight {
   const name = `${place.workload.kind} ${place.namespace}/${place.name}`;
-  if (!workload && olds.ownerId !== undefined && same(olds.place ?? place, place) && ports.server)
+  // After a refused first install, the state has an owner, but has never had a workload.
+  const wasCreated = olds.ownerId !== undefined && news.recorded?.names.includes(name) !== false;
+  if (!workload && wasCreated && same(olds.place ?? place, place) && ports.server)
     ports.report.warn(`${name} does not exist at ${ports.server}. If it should, is this the right context?`);
   // Rollout's checks refuse a workload without an owner.
   if (workload?.annotations[OWNER] === undefined) return {};

@@ -5,6 +5,7 @@ import { afterOrigins } from "../arguments/origins";
 import { runError } from "../arguments/run-error";
 import type { Connection, ExistingObjects } from "../providers";
 import { toWire, wireName } from "../state/wire";
+import { noteFailedWrites } from "./admitted";
 import { ifPresent } from "./known";
 import { loader, type ProviderName } from "./loader";
 
@@ -53,7 +54,10 @@ export class FirstResource extends EtcdDynamicResource {
     const found = ifPresent(this.output<string>("stop"));
     pending.add(found);
     const stop = await found.finally(() => pending.delete(found));
-    if (!stop) return (await ifPresent(this.output<ExistingObjects>("existing"))) ?? {};
+    if (!stop) {
+      noteFailedWrites(await ifPresent(this.output<string[]>("failedWrites")));
+      return (await ifPresent(this.output<ExistingObjects>("existing"))) ?? {};
+    }
     // Let the other components record their findings first, or each would stop a separate update. The timeout is for
     // components that depend on this one, which never get that far.
     await Promise.race([Promise.allSettled(pending), sleep(RECORDING_MS)]);

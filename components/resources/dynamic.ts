@@ -59,6 +59,7 @@ export class Identity extends FirstResource {
       contested: undefined,
       formerService: undefined,
       existing: undefined,
+      failedWrites: undefined,
       recorded: args.place && recordedObjects(),
     };
     super("identity", "Identity", name, { ...args, ...found, liveness }, opts);
@@ -301,7 +302,7 @@ export interface IssuerSecretArgs extends CertificateSecretArgs {
 /** The Secret with the key of an issuer's CA. It is deleted after the issuer. */
 export class IssuerSecret extends FirstResource {
   constructor(name: string, args: IssuerSecretArgs, opts: DynamicOptions) {
-    const found = { stop: undefined, existing: undefined, recorded: recordedObjects() };
+    const found = { stop: undefined, existing: undefined, failedWrites: undefined, recorded: recordedObjects() };
     super("issuerSecret", "IssuerSecret", name, { ...args, ...found }, opts);
   }
 }

@@ -1,6 +1,7 @@
 import type { AddedMetadata } from "../../config";
 import { fullName } from "../../manifests";
-import type { RecordedObjects } from "../providers";
+import type { RecordedState } from "../providers";
+import { alteredObject } from "../state/altered";
 import { fromWire } from "../state/wire";
 import { type State, stateIfReadable } from "./own-state";
 
@@ -11,7 +12,7 @@ interface ObjectOutputs {
 }
 
 /** The Kubernetes objects that this package's components have in the state; undefined if that cannot be read. */
-export async function recordedObjects(): Promise<RecordedObjects | undefined> {
+export async function recordedObjects(): Promise<RecordedState | undefined> {
   const state = await stateIfReadable();
   if (!state) return undefined;
   const objects = Object.entries(state)
@@ -24,6 +25,7 @@ export async function recordedObjects(): Promise<RecordedObjects | undefined> {
     uids: objects.map(({ metadata }) => metadata.uid ?? ""),
     isSpread: kubernetesClusters(state).size > 1,
     written: Object.fromEntries(objects.map((object) => [fullName(object), object.__inputs?.metadata ?? {}])),
+    altered: objects.flatMap((object) => (object.__inputs && alteredObject(object.__inputs, { ...object })) ?? []),
   };
 }
 

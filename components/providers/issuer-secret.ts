@@ -12,6 +12,7 @@ import { renderOwnedIssuer } from "../../manifests";
 import { renamedText } from "../state/renamed";
 import { ifKnown, isUnknown } from "./base";
 import type { Connection } from "./connection";
+import { findFailedWrites } from "./failed-writes";
 import { type HeldSecret, secretMethods } from "./held-secret";
 import type { ProviderPorts } from "./ports";
 import { checkRoute, type Preflight } from "./preflight";
@@ -76,15 +77,16 @@ export const issuerSecret = secretMethods<IssuerInputs>({
     ];
     if (problems.length > 0) throw new Refusal(problems);
     const objects = renderOwnedIssuer(issuer, stack);
-    const [drift, existing] = await Promise.all([
+    const [drift, existing, failedWrites] = await Promise.all([
       // An update that stopped at this resource may not have created the objects yet.
       isNew || olds.stop ? [] : deletedObjects(ports, objects),
       findExisting(ports, objects, { recorded: news.recorded, before: olds.existing, isNew }),
+      findFailedWrites(ports, objects, { ...news, dryRun }, session),
     ]);
     if (dryRun === false) await keepForeignFields(ports, objects, news.recorded);
     // An update with `--refresh` recreates the objects right after this check.
     for (const line of drift) ports.report.warn(dryRun ? line : `${line}, unless this is such an update`);
-    return { ...route, existing, replaces, ...(drift.length > 0 && { drift }) };
+    return { ...route, existing, failedWrites, replaces, ...(drift.length > 0 && { drift }) };
   },
 
   veto({ issuer, stack }, stored) {
@@ -94,8 +96,11 @@ export const issuerSecret = secretMethods<IssuerInputs>({
 
   inputsWithoutPlan: ({ existing }) => ({ existing }),
 
-  diff: (olds, { drift, stop, existing, route }) =>
-    isOutdated(olds.route, route) || drift !== undefined || olds.stop !== stop || !same(olds.existing, existing),
+  diff: (olds, { drift, stop, existing, route, failedWrites }) =>
+    isOutdated(olds.route, route) ||
+    (drift ?? failedWrites) !== undefined ||
+    olds.stop !== stop ||
+    !same(olds.existing, existing),
 
   delete: releaseIssuedSecret,
 });

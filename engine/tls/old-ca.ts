@@ -35,37 +35,55 @@ export const warnOfOldCa: KubeAction<Trust | undefined> = {
 
 async function findWarnings(update: Update<KubePorts>, settled: Trust | undefined): Promise<string[]> {
   const found = await Promise.all(
-    ownCertificates(update.previous?.tls).map((leaf) => ifReplaced(update, leaf, settled)),
+    ownCertificates(update.previous?.tls).map(async (leaf) => {
+      const current = (await update.cluster.secret(leaf.secretName))?.certificate ?? "";
+      return { current, signer: await nextSigner(update, leaf, current, settled) };
+    }),
   );
-  const leaves = found.filter((leaf) => leaf !== undefined);
-  if (leaves.length === 0) return [];
+  if (found.every(({ signer }) => signer === "same")) return [];
   const staying = settled ? (settled.pem ?? "") : await knownToStay(update);
-  return oldCaWarnings(leaves, staying, update.cluster.ports.clock.now());
+  const warningsFor = (kind: Signer): string[] => {
+    const leaves = found.flatMap(({ current, signer }) => (signer === kind ? current : []));
+    return oldCaWarnings(leaves, staying, update.cluster.ports.clock.now());
+  };
+  const certain = warningsFor("other");
+  return certain.length > 0
+    ? certain
+    : warningsFor("unknown").map((line) => `if the new issuer has another CA, ${line}`);
 }
 
-/** The current certificate (PEM), if a different CA will sign the next one. */
-async function ifReplaced(
+type Signer = "same" | "other" | "unknown";
+
+/** Compares the CA that will sign the next certificate with that of the `current` one (PEM). */
+async function nextSigner(
   update: Update<KubePorts>,
   leaf: LeafSpec,
+  current: string,
   settled: Trust | undefined,
-): Promise<string | undefined> {
+): Promise<Signer> {
   const { cluster, previous } = update;
   const { tls, namespace } = cluster.spec;
-  const current = (await cluster.secret(leaf.secretName))?.certificate ?? "";
   const [certificate] = certificatesOf(current);
-  if (!certificate || !tls) return undefined;
+  if (!certificate || !tls) return "same";
   const { bundle } = await update.live();
   const given = tls.secrets && tls.certificates.find(({ alias }) => alias === leaf.alias);
   if (given) {
     const { material } = await wantedCopy(cluster, given.alias);
     const stays = material.certificate === current || haveSameSigner(current, material.certificate, bundle?.pem ?? "");
-    return stays ? undefined : current;
+    return stays ? "same" : "other";
   }
-  if (hasOtherOrigin(update, leaf)) return current;
-  const mayChange = tls.rotate !== previous?.tls?.rotate || casNotIn(settled, bundle).length > 0;
-  const seen = mayChange && leaf.issuerRef ? await peekIssuer(cluster.ports, namespace, leaf.issuerRef) : undefined;
-  const [signer] = certificatesOf(seen?.certificate ?? "");
-  return signer && !issued(signer, certificate) ? current : undefined;
+  const isMoved = hasOtherOrigin(update, leaf);
+  if (!isMoved && tls.rotate === previous?.tls?.rotate && casNotIn(settled, bundle).length === 0) return "same";
+  // Two issuers may share a CA, so compare the CAs and not the issuers' names.
+  const ref = certificateOf(tls, leaf.alias)?.issuerRef;
+  const [signer] = certificatesOf((ref && (await peekIssuer(cluster.ports, namespace, ref)))?.certificate ?? "");
+  if (signer) return issued(signer, certificate) ? "same" : "other";
+  if (!isMoved) return "same";
+  // The update creates these CAs.
+  if (!ref || (tls.issuer && isDeepStrictEqual(ref, tls.issuerRef))) return "other";
+  // An issuer whose Secret cannot be read has returned its CA, but that says nothing about its intermediates.
+  const returned = isDeepStrictEqual(ref, certificateOf(tls, "server")?.issuerRef) ? settled?.server : undefined;
+  return certificatesOf(returned ?? "").some((ca) => issued(ca, certificate)) ? "same" : "unknown";
 }
 
 function hasOtherOrigin({ previous, cluster: { spec } }: Update, { alias }: LeafSpec): boolean {

@@ -21,8 +21,11 @@ async function underOneRoot(type: "ca" | "vault") {
   const { issuers } = scenario.world.certManager;
   const issuer = issuers.get("Issuer/ca-a")!;
   const { authority } = issuer;
-  for (const [name, each] of issuers)
-    Object.assign(each, { type, authority, habits: { signsWith: authority.intermediate(name) } });
+  for (const [name, each] of issuers) {
+    // The world names an issuer's Secret after its authority, and each intermediate needs a Secret of its own.
+    const root = Object.assign(Object.create(authority), { name: each.authority.name });
+    Object.assign(each, { type, authority: root, habits: { signsWith: authority.intermediate(name) } });
+  }
   await scenario.until(from("ca-a"));
   return { scenario, issuer };
 }
@@ -66,4 +69,18 @@ test("an expired CA in trustedCAs causes no restart and no warning", async () =>
   const scenario = await Scenario.settled(from("ca-a", { trustedCAs }));
   expect((await scenario.once(from("ca-a", { trustedCAs, rotate: "1" }))).warnings).toEqual([]);
   expect(scenario.invariants.evictions).toEqual([]);
+});
+
+test.each(["ca", "vault"] as const)("another %s issuer with the same CA gets no warning", async (type) => {
+  const scenario = new Scenario(from("ca-a"));
+  const { issuers } = scenario.world.certManager;
+  Object.assign(issuers.get("Issuer/ca-b")!, { type, authority: issuers.get("Issuer/ca-a")!.authority });
+  await scenario.until(from("ca-a"));
+  expect(await warned(scenario, from("ca-b"))).toEqual([0, 0]);
+});
+
+test("the warning does not claim that the CA changes if the issuer's intermediate cannot be read", async () => {
+  const { scenario } = await underOneRoot("vault");
+  const { warnings } = await scenario.once(from("ca-b"));
+  expect(warnings).toContainEqual(expect.stringMatching(/^if the new issuer has another CA, certificates of/));
 });

@@ -11,6 +11,21 @@ export function componentOf(resourceUrn: string): string | undefined {
   return WORKER.exec(resourceUrn)?.slice(1).join("");
 }
 
+/** The steps after which a client may have lost access, besides those for users. All others only prepare a change. */
+const REACH_CLIENTS: PlanStep["kind"][] = [
+  "restart",
+  "start",
+  "remove",
+  "reissue",
+  "restore-certificate",
+  "write-secrets",
+  "install-certificate",
+  "release-server",
+  "await-certificates",
+  "await-serving",
+  "restart-application",
+];
+
 /**
  * The status line and the summary of one cluster's update. Both are logged to the component, because Pulumi keeps
  * messages in order only within one resource, and the row of a changing resource starts with its diff. The summary is
@@ -31,6 +46,7 @@ export class UpdateLog {
   private due: string | undefined;
   private lines = 0;
   private restarts = 0;
+  private hasReachedClients = false;
 
   constructor(
     private readonly urn: string,
@@ -67,6 +83,7 @@ export class UpdateLog {
     this.closeBefore(report);
     const ms = this.lap();
     if (report.step.kind === "restart") this.restarts++;
+    this.hasReachedClients ||= report.step.during === "users" || REACH_CLIENTS.includes(report.step.kind);
     const status = this.status.done(report);
     if (sequenceOf(report) === undefined) {
       const listed = this.list(doneText(report), ms);
@@ -94,13 +111,16 @@ export class UpdateLog {
 
   /** Ends the summary, unless no resource had anything to do. */
   finish(): void {
-    if (this.startedAt !== undefined) this.end("Finished in", this.due);
+    const notes = [...this.clients].map((line) => `Note that ${line}.`);
+    if (this.startedAt !== undefined) this.end("Finished in", this.due ? [...notes, this.due] : notes);
   }
 
   /** Ends the summary of a failed update, unless it has done nothing. */
   fail(): void {
     this.close(true);
-    if (this.startedAt !== undefined && this.lines > 0) this.end("The update failed after");
+    const clients = this.hasReachedClients ? [...this.clients] : [];
+    const notes = clients.map((line) => `Note that now, or when the update is resumed, ${line}.`);
+    if (this.startedAt !== undefined && this.lines > 0) this.end("The update failed after", notes);
   }
 
   /** Warns before the last rolling restart. A provider is not notified of Ctrl-C, so the summary may never get its end. */
@@ -113,11 +133,11 @@ export class UpdateLog {
     this.cutOff = undefined;
   }
 
-  private end(outcome: string, due?: string): void {
+  private end(outcome: string, notes: string[]): void {
     const restarts = this.restarts > 1 ? `${this.restarts} member restarts` : "1 member restart";
     const counted = this.restarts > 0 ? `, with ${restarts}` : "";
     const took = `${outcome} ${Math.round((this.now() - this.startedAt!) / 1000)} s${counted}.`;
-    this.keep([took, ...[...this.clients].map((line) => `Note that ${line}.`), ...(due ? [due] : [])]);
+    this.keep([took, ...notes]);
     this.startedAt = undefined;
   }
 

@@ -177,22 +177,29 @@ test("another operation counts its planned steps, also while one waits", async (
   ]);
 });
 
-test("a check that fails between two resources ends the summary once, with the note on clients", async () => {
-  const command = new Command();
-  const update = command.logOf(urnOf("TrustBundle"));
-  const resource = provider(() => ({}), { check: () => Promise.reject(new Error("no issuer")) }, command);
-  const check = () => resource.check({}, toWire({ resourceUrn: urnOf("Rollout"), spec: {}, dryRun: false }));
-  update.clients.add("old ones lose access");
-  await check();
-  expect(lines(false)).toEqual([]);
-  await update.during(async () => update.step({ step: { kind: "add-ca", subject: "CN=new" } }));
-  await check();
-  await check();
-  expect(lines(false).slice(1)).toEqual([
-    expect.stringMatching(/^The update failed after/),
-    "Note that old ones lose access.",
-  ]);
-});
+test.each([
+  [{ kind: "add-ca", subject: "CN=new" }, []],
+  [{ kind: "reissue", certificate: "db" }, ["Note that now, or when the update is resumed, old ones lose access."]],
+  [
+    { during: "rolling-restart", rolling: { to: {} }, kind: "restart", member: "db-0" },
+    [expect.stringContaining("lose access")],
+  ],
+])(
+  "a failed check after %j ends the summary once, with a note on clients only if it has reached them",
+  async (step, notes) => {
+    const command = new Command();
+    const update = command.logOf(urnOf("TrustBundle"));
+    const resource = provider(() => ({}), { check: () => Promise.reject(new Error("no issuer")) }, command);
+    const check = () => resource.check({}, toWire({ resourceUrn: urnOf("Rollout"), spec: {}, dryRun: false }));
+    update.clients.add("old ones lose access");
+    await check();
+    expect(lines(false)).toEqual([]);
+    await update.during(async () => update.step({ step }));
+    await check();
+    await check();
+    expect(lines(false).slice(1)).toEqual([expect.stringMatching(/^The update failed after/), ...notes]);
+  },
+);
 
 test("the summary says who is cut off before the last rolling restart, because Ctrl-C leaves it without an end", async () => {
   const { update } = start();

@@ -32,6 +32,8 @@ function displayWords(step: PlanStep): string {
       return step.during === "maintenance" ? "disarm the NOSPACE alarm" : `disarm the CORRUPT alarm of ${step.member}`;
     case "version-ask":
       return "query the members' etcd version, which none reports now";
+    case "version-snapshot":
+      return "make every member write a snapshot, so that etcd 3.7 does not replay older log entries";
     case "version-settle":
       return `wait until the cluster version is ${step.to}`;
     case "adopt":

@@ -8,6 +8,7 @@ import { minorOf } from "../versions";
 import { admissionProblems, admissionWarnings } from "./admission";
 import { authProblems } from "./auth";
 import { backupProblems } from "./backup";
+import { dnsNameWarnings } from "./dns-names";
 import { flagProblems } from "./etcd-flags";
 import { serviceProblems } from "./exposure";
 import { goVariableProblems, goVariableWarnings } from "./go-variables";
@@ -129,6 +130,8 @@ export function* warnings(spec: EtcdSpec): Iterable<ConfigProblem> {
   yield* sizeWarnings(spec);
   yield* goVariableWarnings(spec);
   yield* admissionWarnings(spec);
+  // On hosts, the spec has directories instead of certificates.
+  if (!spec.hosts) yield* dnsNameWarnings(tls);
   if (tls?.client.alsoPlaintext) {
     const rule = "plaintext clients on port 2379 are not encrypted and need no certificate";
     yield problem("tls.client.alsoPlaintext", true, rule, "Remove it as soon as every client uses TLS");

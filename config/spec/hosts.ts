@@ -1,7 +1,7 @@
 import { canonicalIp } from "../formats";
 import { asTlsInput, DEFAULT_RESTART, DEFAULT_VERSION, type HostsConfig, schemas } from "../input";
 import { type ConfigProblem, refuse } from "../problems";
-import { caKeyProblems, hostsProblems, warnings } from "../rules";
+import { caKeyProblems, dnsNameWarnings, hostsProblems, warnings } from "../rules";
 import { ownCertificates, roleOf } from "../source";
 import type { Alias, EtcdSpec, HostAccess, HostSpec, HostsAccess, HostsSpec, SshAccess, TlsSpec } from "../types";
 import { backupOnHosts } from "./backup";
@@ -68,7 +68,13 @@ function parsed(given: HostsConfig, provided: ProvidedCertificates): ParsedHosts
   const issuesAll = own !== undefined && config.adopt !== "true";
   const spec = withPeerDefault(clusterSpec(config, separate), config.tls?.peer?.membersOnly, issuesAll);
   refuse(withoutUnknownValues(hostsProblems(config, spec, own, provided), spec));
-  return { spec, access: plainJson(accessOf(config)), own, rollCall: config.rollCall, warnings: [...warnings(spec)] };
+  return {
+    spec,
+    access: plainJson(accessOf(config)),
+    own,
+    rollCall: config.rollCall,
+    warnings: [...warnings(spec), ...dnsNameWarnings(own)],
+  };
 }
 
 /** With the cluster's own CA: the certificates to create, with the names of every host. */

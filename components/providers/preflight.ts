@@ -67,7 +67,7 @@ export function reviewWorkload(
     ports.report.warn(`${name} does not exist at ${ports.server}. If it should, is this the right context?`);
   // Rollout's checks refuse a workload without an owner.
   if (workload?.annotations[OWNER] === undefined) return {};
-  const { copiedBy, isEdited } = otherOwners(workload.object);
+  const { copiedBy, isEdited } = otherOwners(workload.object, news.coming);
   const reclaims = copiedBy.length > 0;
   if (reclaims && news.dryRun) ports.report.plan([`reclaim the fields of ${name} from ${copiedBy.join(", ")}`]);
   const shares = sharedManagers(workload.object) && { shares: true };

@@ -1,6 +1,6 @@
 import { bootstrapName, bundleCopyName, type EtcdSpec, trustBundleName } from "../../config";
 import { CERT_MANAGER, FIELD_MANAGER, FOR_PULUMI, type KubeObject, TEMPLATE_HASH, TLS_SETTINGS } from "../../manifests";
-import { type KubeCluster, managersOf } from "../cluster";
+import { type KubeCluster, managersOf, watchersOf } from "../cluster";
 import { expected, type KubePorts, type ManagedFields, tolerate, type WorkloadPlace } from "../ports";
 import { at, handOver } from "./field-sets";
 
@@ -57,9 +57,23 @@ function hasEdited(entry: ManagedFields): boolean {
 }
 
 /** Other tools that own fields of the workload. Server-side apply conflicts with them, and never removes their fields. */
-export function otherOwners(workload: KubeObject): { copiedBy: string[]; isEdited: boolean } {
+export function otherOwners(workload: KubeObject, spec?: EtcdSpec): { copiedBy: string[]; isEdited: boolean } {
   const copies = foreignEntries(workload).filter(hasCopied);
-  return { copiedBy: copies.map(({ manager }) => manager), isEdited: managersOf(workload).some(hasEdited) };
+  const harmless = spec ? stampingManagers(workload, spec) : [];
+  const isEdited = managersOf(workload).some(
+    (entry) => hasEdited(entry) && (!harmless.includes(entry.manager) || at(entry.fieldsV1, ...REPLICAS)),
+  );
+  return { copiedBy: copies.map(({ manager }) => manager), isEdited };
+}
+
+/**
+ * Tools whose stamps cannot conflict, because the config does not mention their names. They first appear in the middle
+ * of an update, so forcing the apply for them would show as a change in the next preview.
+ */
+function stampingManagers(workload: KubeObject, spec: EtcdSpec): string[] {
+  const config = JSON.stringify(spec);
+  const isMentioned = (field: string[]): boolean => config.includes(`"${field.at(-1)!.replace(/^\[|\]$/g, "")}"`);
+  return watchersOf(workload).flatMap(({ manager, fields }) => (fields.some(isMentioned) ? [] : manager));
 }
 
 /** Returns the fields of copied objects to our field manager, without changing any value. */

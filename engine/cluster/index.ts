@@ -28,7 +28,7 @@ export { MADE_FOR } from "./secrets";
 export { isRegisteredAt, MOST_MEMBERS, namedOrdinal, ordinalOf, readSize, type Size } from "./size";
 export { carryOutSteps, type StepwiseChange } from "./stepwise";
 export { awaitTemplate, refuseForeignTemplate } from "./template";
-export { changesOf, changesText, isWatched, lateChange, lateChangeText, TemplateChanged } from "./template-changes";
+export { changesOf, changesText, lateChange, lateChangeText, TemplateChanged, watchersOf } from "./template-changes";
 export { changedFields, hasField, isStamp } from "./template-fields";
 export {
   type NamedCluster,

@@ -1,4 +1,4 @@
-import { FIELD_MANAGER, TEMPLATE_HASH } from "../../manifests";
+import { FIELD_MANAGER, type KubeObject, TEMPLATE_HASH } from "../../manifests";
 import type { LivePod, LiveWorkload } from "../ports";
 import { managersOf } from "./managers";
 import {
@@ -66,7 +66,7 @@ export function lateChange(workload: LiveWorkload | undefined, all: LivePod[]): 
   if (pods.length === 0) return undefined;
   const changes = foreignFields(object, Math.min(...pods.map(({ createdAt = Number.NaN }) => createdAt)));
   if (changes.length === 0) return undefined;
-  return { pods, changes, isStamp: changes.every((each) => hasOnlyStamps(workload, each)) };
+  return { pods, changes, isStamp: changes.every((each) => hasOnlyStamps(object, each)) };
 }
 
 /** Also shown as drift by a later preview, so it does not refer to the running update. */
@@ -77,9 +77,9 @@ export function lateChangeText(workload: LiveWorkload, late: LateChange): string
   return `${what}. ${late.isStamp ? "That takes a rolling restart, which the next update does" : remedyFor(workload, changes)}`;
 }
 
-/** Whether a tool such as Reloader stamps the template, which it may do again whenever a mounted object changes. */
-export function isWatched(workload: LiveWorkload): boolean {
-  return foreignFields(workload.object).some((each) => !isKubectl(each.manager) && hasOnlyStamps(workload, each));
+/** The tools such as Reloader, which only stamp the template, and may do so again whenever a mounted object changes. */
+export function watchersOf(workload: KubeObject): FieldsOfManager[] {
+  return foreignFields(workload).filter((each) => !isKubectl(each.manager) && hasOnlyStamps(workload, each));
 }
 
 const MAX_FIELDS = 3;
@@ -100,7 +100,7 @@ function remedyFor({ kind }: LiveWorkload, changes: FieldsOfManager[]): string {
   return `Run the update again: it resets the fields that the config sets, and restarts the members with those that were added, so first remove any that you do not want. If ${tools.join(" or ") || "a tool"} does this in every update, configure it to ignore this ${kind}`;
 }
 
-function hasOnlyStamps({ object }: LiveWorkload, { fields }: FieldsOfManager): boolean {
+function hasOnlyStamps(object: KubeObject, { fields }: FieldsOfManager): boolean {
   return fields.every((field) => isStamp(object, field));
 }
 

@@ -3,11 +3,11 @@ import { awaitSharedFields, sharedManagers } from "../checks";
 import {
   type Cluster,
   isOnKubernetes,
-  isWatched,
   lateChange,
   pruneBundle,
   readRevisions,
   TemplateChanged,
+  watchersOf,
 } from "../cluster";
 import type { LiveWorkload } from "../ports";
 
@@ -33,6 +33,7 @@ export async function tidyUp(cluster: Cluster, workload: LiveWorkload | undefine
   if (workload && isOnKubernetes(cluster) && sharedManagers(workload.object)) await awaitSharedFields(cluster);
   if (!cluster.spec.tls) return;
   // Removing unused revisions changes the ConfigMap, for which such a tool would ask for another rolling restart.
-  if (workload && isWatched(workload) && Object.keys((await readRevisions(cluster)) ?? {}).length <= MAX_KEYS) return;
+  const isWatched = workload !== undefined && watchersOf(workload.object).length > 0;
+  if (isWatched && Object.keys((await readRevisions(cluster)) ?? {}).length <= MAX_KEYS) return;
   await pruneBundle(cluster);
 }

@@ -1,4 +1,4 @@
-import { verifyMembership } from "../../../../engine";
+import { otherOwners, verifyMembership } from "../../../../engine";
 import { Cluster } from "../../../../engine/cluster";
 import { FollowedTemplate } from "../../../../engine/restarts/followed-template";
 import { ALL, issuer, memory, Operator, RESTART } from "../../../simulation/advice/operator";
@@ -119,6 +119,15 @@ test("the verification only warns about a stamp after the last restart, and fail
   editImage();
   operator.wait();
   await expect(verify()).rejects.toThrow(/\.image, by the field manager Reloader\). Run the update again/);
+});
+
+test("a stamp makes Pulumi force its apply only once the config sets the same annotation", async () => {
+  const { operator, stamp } = await watched();
+  const isForced = () => otherOwners(operator.world.workload.live().object, operator.spec).isEdited;
+  stamp();
+  expect(isForced()).toBe(false);
+  operator.edit({ pod: { annotations: { [KEY]: "ours" } } });
+  expect(isForced()).toBe(true);
 });
 
 describe("a rolling restart", () => {

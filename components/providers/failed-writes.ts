@@ -1,7 +1,7 @@
 import { same } from "../../config";
 import { expected, tolerate } from "../../engine";
 import { fullName, type KubeObject } from "../../manifests";
-import { type AlteredObject, differences } from "../state/altered";
+import { type AlteredObject, differencesByName } from "../state/altered";
 import { isReadOnlyPreview } from "./account";
 import type { CommonInputs } from "./base";
 import type { ProviderPorts } from "./ports";
@@ -31,7 +31,7 @@ async function hasFailed({ kube }: ProviderPorts, { sent, uid, differences: foun
   // Another Kubernetes cluster of this stack may have an object with the same name.
   if (!live || (live.metadata as { uid?: string }).uid !== uid) return false;
   try {
-    const ofAdmission = differences(sent, await kube.apply(sent, { dryRun: true }));
+    const ofAdmission = differencesByName(sent, await kube.apply(sent, { dryRun: true }));
     return !found.every((each) => ofAdmission.some((other) => same(each, other)));
   } catch (error) {
     // If the API server still rejects the write, Pulumi must send it again and report that.

@@ -18,13 +18,14 @@ export interface AlteredObject {
   id: string;
   uid: unknown;
   sent: KubeObject;
+  /** See `differencesByName`. */
   differences: Difference[];
 }
 
 /** `live`: the object as the state has it. Undefined if it has every value that was sent. */
 export function alteredObject(sent: Fields, live: Fields): AlteredObject | undefined {
-  const found = differences(sent, live);
-  if (found.length === 0) return undefined;
+  if (differences(sent, live).length === 0) return undefined;
+  const found = differencesByName(sent, live);
   const { uid, resourceVersion } = (live.metadata ?? {}) as Fields;
   const id = createHash("sha256")
     .update(JSON.stringify([uid, resourceVersion, found, sent], sortedKeys))
@@ -44,6 +45,35 @@ export function differences(sent: unknown, live: unknown, path = ""): Difference
   return Object.keys(sent)
     .sort()
     .flatMap((key) => differences(sent[key], live[key], fieldPath(path, key)));
+}
+
+/**
+ * Like `differences`, but matches list items by their names, because other tools may insert items at any position and
+ * change them at any time. Only the presence of such an item is a difference.
+ */
+export function differencesByName(sent: unknown, live: unknown, path = ""): Difference[] {
+  if (!isNested(sent) || !isNested(live)) return differences(sent, live, path);
+  const [ours, all] = [byName(sent), byName(live)];
+  if (ours && all) {
+    const order = [...all.keys()].filter((name) => ours.has(name));
+    return [
+      ...(order.join() === [...ours.keys()].join() ? [] : [{ path, value: order }]),
+      ...[...all].flatMap(([name, item]) =>
+        ours.has(name) ? differencesByName(ours.get(name), item, `${path}[${name}]`) : { path: `${path}[${name}]` },
+      ),
+    ];
+  }
+  if (Array.isArray(sent) && sent.length > (live as unknown as unknown[]).length) return [{ path, value: live }];
+  return Object.keys(sent)
+    .sort()
+    .flatMap((key) => differencesByName(sent[key], live[key], fieldPath(path, key)));
+}
+
+/** Undefined unless this is a list whose items have distinct names. */
+function byName(list: unknown): Map<string, unknown> | undefined {
+  if (!Array.isArray(list) || list.some((item) => typeof item?.name !== "string")) return undefined;
+  const items = new Map<string, unknown>(list.map((item) => [item.name, item]));
+  return items.size === list.length ? items : undefined;
 }
 
 const isNested = (value: unknown): value is Fields => typeof value === "object" && value !== null;

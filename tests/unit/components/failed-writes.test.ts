@@ -42,9 +42,9 @@ describe.each([
   const withValue = (value) => ({ ...object, spec: { ...object.spec, value } });
 
   /** The fields that Pulumi ignores, and whether the first resource is updated. `admit` answers the dry run. */
-  async function outcome(stored, admit, liveUid) {
+  async function outcome(stored, admit, { liveUid, value = "new" } = {}) {
     const metadata = { ...object.metadata, uid: `uid-${uids++}` };
-    const outputs = { ...withValue(stored), metadata, __inputs: withValue("new") };
+    const outputs = { ...withValue(stored), metadata, __inputs: withValue(value) };
     stateIfReadable.mockResolvedValue({ [URN]: { type: "kubernetes:any", outputs } });
     const live = objects.map((each) => ({ ...each, metadata: { ...each.metadata, uid: liveUid ?? metadata.uid } }));
     const ports = portsWith({
@@ -58,7 +58,7 @@ describe.each([
     const hasDiff = provider.diff({ ...news, failedWrites: undefined }, news);
     // The output stays in the state, and must not cause a change in the next preview.
     expect(provider.diff(news, { ...news, failedWrites: undefined })).toBe(false);
-    return [await changedByAdmission(URN, withValue("new"), []), hasDiff];
+    return [await changedByAdmission(URN, withValue(value), []), hasDiff];
   }
   const mirror = (value) => `mirror/${value}`;
   const deny = () => {
@@ -77,8 +77,23 @@ describe.each([
     expect(await outcome("mirror/new", mirror)).toEqual([["spec.value"], false]);
   });
 
+  const [ours, removed] = [{ name: "ours" }, { name: "removed" }];
+  const stamp = (value, name = "stamp") => ({ name, value });
+
+  test("shows no change if another tool has put items before ours, and has changed them since", async () => {
+    const admit = (items) => [stamp("1", "second"), stamp("2"), ...items];
+    expect(await outcome([stamp("1"), ours], admit, { value: [ours] })).toEqual([["spec.value[0].name"], false]);
+  });
+
+  test.each([
+    ["remove an item", [ours]],
+    ["change the order", [ours, removed]],
+  ])("is written again if the write was to %s", async (_, value) => {
+    expect(await outcome([removed, ours], (items) => items, { value })).toEqual([[], true]);
+  });
+
   test("is not judged by its namesake in another Kubernetes cluster", async () => {
-    expect(await outcome("mirror/new", (value) => value, "other")).toEqual([["spec.value"], false]);
+    expect(await outcome("mirror/new", (value) => value, { liveUid: "other" })).toEqual([["spec.value"], false]);
   });
 });
 

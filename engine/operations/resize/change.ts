@@ -3,12 +3,14 @@ import { finalStage, type KubeObject, TEMPLATE_HASH } from "../../../manifests";
 import {
   awaitTemplate,
   carryOutSteps,
+  changesOf,
   FatalError,
   type Journal,
   type KubeCluster,
   ordinalOf,
   readSize,
   type StepwiseChange,
+  TemplateChanged,
 } from "../../cluster";
 import { admitMember, closeBootstrap, makeVolume, markLeft, markVolumes, usedVolumes } from "../../data";
 import {
@@ -195,11 +197,7 @@ export class SizeChange implements StepwiseChange<Observed, SizeStep> {
     const sized = { ...this.rendering, spec: { ...spec, replicas } };
     const manifest = renderStage(sized, finalStage(spec), replicas !== spec.replicas);
     const hash = templateHash(manifest);
-    if (templateHash(live.object) !== hash)
-      throw new FatalError(
-        "ETCD_CHANGED_EXTERNALLY",
-        `${live.kind} ${spec.name} has a different template from the members: somebody else has changed it; run the update again`,
-      );
+    if (templateHash(live.object) !== hash) throw new TemplateChanged(live, changesOf(live));
     return manifest;
   }
 

@@ -84,7 +84,8 @@ export function requestFault(
   purposes: Purpose[],
 ): LeafFault | undefined {
   const missing = missingNames(new Set(subjectAltNames(certificate)), asked);
-  return missing.length > 0 ? lackOfNames(missing) : usagesFault(certificate, purposes);
+  if (missing.length === 0) return usagesFault(certificate, purposes);
+  return { ...unnamed(missing), why: `lacks ${missing.join(", ")}` };
 }
 
 function usagesFault(certificate: string, purposes: Purpose[]): LeafFault | undefined {
@@ -102,9 +103,7 @@ function signerFault(
 ): LeafFault | undefined {
   const fault = chainFault(certificate, cas, { now, purposes });
   if (!fault) return undefined;
-  const why = fault.unknown
-    ? `does not chain to the trust bundle of the members: ${fault.why}`
-    : `has a chain that etcd refuses: ${fault.why}`;
+  const why = fault.unknown ? `does not chain to a trusted CA: ${fault.why}` : `has an invalid chain: ${fault.why}`;
   const fix = fault.unknown ? "Supply the CA that signed it, too" : "Reissue that certificate as RFC 5280 requires";
   return { kind: fault.unknown ? "untrusted" : "chain", why, fix };
 }
@@ -137,7 +136,7 @@ export function gatewayFault(spec: EtcdSpec, certificate: string): LeafFault | u
 export function unfitFor(alias: "server" | "peer", certificate: string, hosts: string[]): LeafFault | undefined {
   const [leaf] = certificatesOf(certificate);
   const missing = leaf ? hosts.filter((name) => !covers(leaf, name)) : [];
-  return missing.length > 0 ? lackOfNames(missing) : leaf && usagesFault(certificate, purposesOf(alias));
+  return missing.length > 0 ? unnamed(missing) : leaf && usagesFault(certificate, purposesOf(alias));
 }
 
 /**
@@ -152,8 +151,8 @@ function namesFault(leaf: X509Certificate, alias: Alias, spec: EtcdSpec): LeafFa
   const uncovered = [...members, ...(alias === "peer" ? peers : [service])].filter((name) => !covers(leaf, name));
   const exact = new Set(leaf.subjectAltName?.split(", "));
   const inexact = members.filter((name) => alias === "peer" && !exact.has(`DNS:${name}`) && covers(leaf, name));
-  if (inexact.length === 0) return uncovered.length > 0 ? lackOfNames(uncovered) : undefined;
-  const fault = lackOfNames([...inexact, ...uncovered]);
+  if (inexact.length === 0) return uncovered.length > 0 ? unnamed(uncovered) : undefined;
+  const fault = unnamed([...inexact, ...uncovered]);
   const wildcard =
     "Its wildcard is not enough: members match that only against reverse DNS, which can lag for half a minute after a restart";
   return { ...fault, why: `${fault.why}. ${wildcard}` };
@@ -163,8 +162,8 @@ function covers(leaf: X509Certificate, name: string): boolean {
   return leaf.checkHost(name, { subject: "never" }) !== undefined;
 }
 
-function lackOfNames(names: string[]): LeafFault {
-  return { kind: "names", why: `lacks ${names.join(", ")}`, fix: "Issue it with these names" };
+function unnamed(names: string[]): LeafFault {
+  return { kind: "names", why: `does not name ${names.join(", ")}`, fix: "Issue it with these names" };
 }
 
 /** Names that the spec requests and the certificate lacks, for example because it was issued for an older spec. */

@@ -111,8 +111,10 @@ async function readLeaf(
   const { spec } = cluster;
   const signer = issuerRef && early(caOf(issuerRef));
   const material = await cluster.secret(secretName);
-  const now = cluster.ports.clock.now();
-  const term = termOf(alias, material?.certificate ?? "", bundle, now, renewalAdvice(spec, secretName));
+  const fix = renewalAdvice(spec, secretName);
+  const term = material?.certificate
+    ? termOf(alias, material.certificate, bundle, cluster.ports.clock.now(), fix)
+    : undefined;
   if (!term) return undefined;
   const renewal = issuerRef && (await renewalOf(cluster, certificateName(spec, alias), term.begins));
   const given = spec.tls?.secrets?.[alias as Alias];

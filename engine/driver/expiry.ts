@@ -32,11 +32,13 @@ export async function readLifetimes(cluster: Cluster, { handed, copied }: Driver
 /** The lifetimes that still hold after a planned update. On hosts, they are already those of the new certificates. */
 export async function lifetimesAfter(
   cluster: Cluster,
-  terms: LeafTerm[],
+  facts: DriverFacts,
   renewals: ComingRenewals | undefined,
 ): Promise<LeafTerm[]> {
-  if (isOnHosts(cluster)) return terms;
-  return renewals && (await keptBundle(cluster, renewals)) ? keptTerms(terms, renewals) : [];
+  if (isOnHosts(cluster)) return readLifetimes(cluster, facts);
+  return renewals && (await keptBundle(cluster, renewals))
+    ? keptTerms(await readLifetimes(cluster, facts), renewals)
+    : [];
 }
 
 /** The outages that are near, or else how long members keep trusting each other without an update. */

@@ -9,7 +9,7 @@ import { type MembershipFacts, verifyFirstStart, verifyMembership } from "../upd
 import { dueOf, readLifetimes } from "./expiry";
 import { type DriverFacts, textsOf } from "./notice";
 import { type DriverPorts, viewOf } from "./ports";
-import { certificateNotices } from "./status";
+import { checkCertificates } from "./status";
 
 export interface FinishRequest extends DriverFacts {
   /** Whether the update had steps. */
@@ -50,10 +50,11 @@ export async function finishUpdate(cluster: Cluster<DriverPorts<Ports>>, request
   const outlook = early(
     cluster.retry("the dates of certificates and snapshots", async () => {
       const viewed: Cluster = new Cluster(viewOf(ports), spec);
-      const dates = early(isOnKubernetes(viewed) ? readDates(viewed) : Promise.resolve(undefined));
-      const terms = await readLifetimes(viewed, request);
-      const notices = await certificateNotices(viewed, terms, isUnchanged && !request.hadSteps);
-      return { dates: await dates, due: dueOf(spec, terms, ports.clock.now()), near: textsOf(notices, "outage") };
+      const [dates, { terms, notices }] = await Promise.all([
+        isOnKubernetes(viewed) ? readDates(viewed) : undefined,
+        checkCertificates(viewed, readLifetimes(viewed, request), spec, isUnchanged && !request.hadSteps),
+      ]);
+      return { dates, due: dueOf(spec, terms, ports.clock.now()), near: textsOf(notices, "outage") };
     }),
   );
   const facts = (isOnKubernetes(cluster) && (await settle(cluster, verified, request))) || verified;

@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../config";
 import { backupNote, issuerWarnings, type LeafTerm } from "../checks";
-import { type Cluster, early, isOnKubernetes } from "../cluster";
+import { type Cluster, isOnKubernetes } from "../cluster";
 import { type Ports, tolerate } from "../ports";
 import { findDeleted, findDrift } from "./drift";
 import { dueOf, expiryNotices, type FoundTrustExpiry, horizonOf, lifetimesAfter, readLifetimes } from "./expiry";
@@ -37,11 +37,10 @@ export async function reportStatus(
   const { ports, spec } = cluster;
   const { hasWork, isPreview, isReadOnly } = request;
   if (hasWork && !isPreview) return { drift: [], outages: [] };
-  const lifetimes = early(isReadOnly ? Promise.resolve([]) : readLifetimes(cluster, request));
-  const [deleted, snapshots, certificates] = await Promise.all([
+  const [deleted, snapshots, { notices: certificates, terms }] = await Promise.all([
     isOnKubernetes(cluster) ? findDeleted(cluster, request) : [],
     isPreview ? backupNote(cluster) : undefined,
-    isReadOnly ? [] : lifetimes.then((terms) => noticesBefore(cluster, terms, request)),
+    isReadOnly ? { notices: [], terms: [] } : certificatesBefore(cluster, request),
   ]);
   const isIdle = !hasWork && !isReadOnly;
   const differences = isIdle && isOnKubernetes(cluster) ? await findDrift(cluster, request) : [];
@@ -59,34 +58,45 @@ export async function reportStatus(
   }
   const found = { drift: textsOf(notices, "drift"), outages: hasWork ? [] : textsOf(notices, "outage") };
   if (!isIdle) return found;
-  const [terms, now] = [await lifetimes, ports.clock.now()];
+  const now = ports.clock.now();
   return { ...found, horizon: horizonOf(terms, now), due: dueOf(spec, terms, now) };
 }
 
 /** Before an update with work, only what that work leaves as it is deserves a warning. */
-async function noticesBefore(cluster: Cluster, terms: LeafTerm[], request: StatusRequest): Promise<Notice[]> {
-  if (!request.hasWork) return certificateNotices(cluster, terms, true);
-  const kept = await lifetimesAfter(cluster, terms, request.renewals);
-  const notices = await certificateNotices(cluster, kept, false, request.previous ?? null);
-  return notices.filter(({ level }) => level !== "note");
+async function certificatesBefore(cluster: Cluster, request: StatusRequest): Promise<CertificateStatus> {
+  const { hasWork, renewals, previous } = request;
+  if (!hasWork) return checkCertificates(cluster, readLifetimes(cluster, request), cluster.spec, true);
+  const found = await checkCertificates(cluster, lifetimesAfter(cluster, request, renewals), previous, false);
+  return { ...found, notices: found.notices.filter(({ level }) => level !== "note") };
+}
+
+interface CertificateStatus {
+  notices: Notice[];
+  terms: LeafTerm[];
 }
 
 /**
- * The checks of the certificates, which run before an update and again at its end. `isIdle`: whether it has nothing
- * else to do. Only then is a failing issuer an outage, so that an update that repairs something can succeed.
- * `running`: the config that the members run; null if there are none yet.
+ * The checks of the certificates, which run before an update and again at its end. `running`: the config that the
+ * members run, if there are any. `isIdle`: whether the update has nothing else to do. Only then is a failing issuer an
+ * outage, so that an update that repairs something can succeed.
  */
-export async function certificateNotices(
+export async function checkCertificates(
   cluster: Cluster,
-  terms: LeafTerm[],
+  lifetimes: Promise<LeafTerm[]>,
+  running: EtcdSpec | undefined,
   isIdle: boolean,
-  running: EtcdSpec | null = cluster.spec,
-): Promise<Notice[]> {
-  const refused = early(running ? refusedCertificates(cluster, running) : Promise.resolve([]));
-  const asked = isIdle && isOnKubernetes(cluster) && (await issuerWarnings(cluster).catch(tolerate("forbidden")));
-  const issuers = noticesOf("outage", asked || []).map((each): Notice => ({ ...each, isInPlan: true }));
-  const expiry = expiryNotices(cluster.spec, terms, cluster.ports.clock.now(), issuers.length > 0);
+): Promise<CertificateStatus> {
+  const [terms, refused, down = []] = await Promise.all([
+    lifetimes,
+    running ? refusedCertificates(cluster, running) : [],
+    isIdle && isOnKubernetes(cluster) ? issuerWarnings(cluster).catch(tolerate("forbidden")) : [],
+  ]);
+  const issuers = noticesOf("outage", down).map((each): Notice => ({ ...each, isInPlan: true }));
+  const expiry = expiryNotices(cluster.spec, terms, cluster.ports.clock.now(), down.length > 0);
   // Certificates that are refused do not "stay trusted".
-  const isRefused = textsOf(await refused, "outage").length > 0;
-  return [...issuers, ...(await refused), ...expiry.filter(({ level }) => !isRefused || level === "outage")];
+  const isRefused = textsOf(refused, "outage").length > 0;
+  return {
+    terms,
+    notices: [...issuers, ...refused, ...expiry.filter(({ level }) => !isRefused || level === "outage")],
+  };
 }

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { EtcdSpec, IssuerRef, LeafSpec } from "../../config";
 import { CERT_MANAGER, type KubeObject, renderCertificate } from "../../manifests";
 import { awaitCertificate, NO_FAILURE } from "../certificates";
-import type { KubeCluster, NamedCluster } from "../cluster";
+import { early, type KubeCluster, type NamedCluster } from "../cluster";
 import type { KubePorts, RbacPermission, SecretMaterial } from "../ports";
 
 /** The label on a test Certificate (a probe) and its Secret. Its value is the name of the cluster. */
@@ -60,8 +60,8 @@ export async function deleteProbes(cluster: NamedCluster<KubePorts>): Promise<bo
 
 /** A user without these permissions, which a cluster without TLS does not need, cannot have created a probe. */
 async function maySweep({ ports: { kube }, spec }: NamedCluster<KubePorts>): Promise<boolean> {
-  if (!(await kube.serves(CERT_MANAGER, "Certificate"))) return false;
-  return (await kube.missingPermissions(sweepPermissions(spec.namespace))).length === 0;
+  const missing = early(kube.missingPermissions(sweepPermissions(spec.namespace)));
+  return (await kube.serves(CERT_MANAGER, "Certificate")) && (await missing).length === 0;
 }
 
 function listProbes({ ports: { kube }, spec }: NamedCluster<KubePorts>, apiVersion: string, kind: string) {

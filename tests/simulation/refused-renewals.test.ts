@@ -61,8 +61,8 @@ describe.each([
   ["all certificates lack client auth", SERVER_ONLY, ALL, /client auth/],
   ["the server certificate lacks client auth", SERVER_ONLY, ["server"], /client auth/],
   ["the client certificate lacks client auth", SERVER_ONLY, ["client"], /client auth/],
-  ["the peer certificate lacks the members' names", NO_MEMBERS, ["peer"], /lacks .*db-0\.db-pods/],
-  ["the server certificate lacks the members' names", NO_MEMBERS, ["server"], /lacks .*db-0\.db-pods/],
+  ["the peer certificate lacks the members' names", NO_MEMBERS, ["peer"], /(lacks|does not name) .*db-0\.db-pods/],
+  ["the server certificate lacks the members' names", NO_MEMBERS, ["server"], /(lacks|does not name) .*db-0\.db-pods/],
 ])("%s", (_, habits, aliases, cause) => {
   // Nobody can dial a member whose certificate lacks its name, and the server certificate serves as the relay's.
   const [isIsolated, hasNoRelay] = ["peer", "server"].map((alias) => habits === NO_MEMBERS && aliases.includes(alias));

@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
 
-const RULES = parseAllDocuments(readFileSync(join(__dirname, "../../../stacks/rbac-preview.yaml"), "utf8")).flatMap(
-  (document) => document.toJS().rules ?? [],
-);
+export const RULES = parseAllDocuments(
+  readFileSync(join(__dirname, "../../../stacks/rbac-preview.yaml"), "utf8"),
+).flatMap((document) => document.toJS().rules ?? []);
 const grants = (verb, resource) => RULES.some((rule) => rule.verbs.includes(verb) && rule.resources.includes(resource));
 const plural = (kind) => `${kind.toLowerCase().replace(/y$/, "ie")}s`;
 const READS = ["ping", "release", "serves", "workload", "pods", "configMapData", "issuer"];

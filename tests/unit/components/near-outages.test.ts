@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { failIfOutageIsNear } from "../../../components/cluster/near-outages";
 import type { Membership } from "../../../components/resources/dynamic";
+import { failIfOutageIsNear } from "../../../components/resources/near-outages";
 
 jest.mock("@pulumi/pulumi", () => ({
   log: { error: jest.fn() },

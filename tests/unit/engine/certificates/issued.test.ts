@@ -36,11 +36,7 @@ describe("a leaf is checked", () => {
   });
 
   test.each<[string, () => string | undefined, string]>([
-    [
-      "for a missing certificate",
-      () => check({ ...issue(), certificate: "" }, asked, ca.certificate),
-      "no certificate",
-    ],
+    ["for a missing certificate", () => check({ ...issue(), certificate: "" }, asked, ca.certificate), "is missing"],
     [
       "for the key of another certificate",
       () => check({ ...issue(), key: issue().key }, asked, ca.certificate),
@@ -49,9 +45,9 @@ describe("a leaf is checked", () => {
     [
       "for another CA",
       () => check(issue({}, Authority.root("x")), asked, ca.certificate),
-      "does not chain to the trust",
+      "does not chain to a trusted CA",
     ],
-    ["against an empty trust bundle", () => check(issue(), asked, ""), "does not chain to the trust bundle"],
+    ["against an empty trust bundle", () => check(issue(), asked, ""), "does not chain to a trusted CA"],
     [
       "for the end of its validity",
       () => check(issue({ notAfter: new Date("2021-01-01") }), asked, ca.certificate),
@@ -142,7 +138,7 @@ describe("the wait for cert-manager reports a Certificate that is", () => {
     [
       "signed by a CA that the members do not trust",
       ({ world }) => void Object.assign(world.certManager.secrets.get(name)!, issueFor("other")),
-      `Secret ${name}: the certificate does not chain to the trust bundle of the members`,
+      `Secret ${name}: the certificate does not chain to a trusted CA`,
     ],
   ])("%s", async (_, change, reason) => {
     const message = await wait(change as never);
@@ -152,7 +148,7 @@ describe("the wait for cert-manager reports a Certificate that is", () => {
 
   test("issued, although the trust bundle is missing: no leaf chains to it", async () => {
     const message = await wait(({ world }) => void world.configMaps.delete("db-trust-bundle"));
-    expect(message).toContain("the certificate does not chain to the trust bundle of the members");
+    expect(message).toContain("the certificate does not chain to a trusted CA");
   });
 
   test.each([
@@ -225,10 +221,10 @@ describe("certificates that cert-manager does not issue", () => {
 
   test("must have a trusted CA, which none has if the trust bundle is missing", async () => {
     const message = await demanded(({ world }) => void world.configMaps.delete("db-trust-bundle"));
-    expect(message).toMatch(/^Secret data\/db-server-own-cert: .* does not chain to the trust bundle of the members/);
+    expect(message).toMatch(/^Secret data\/db-server-own-cert: .* does not chain to a trusted CA/);
   });
 
   test("must have a CA that stays trusted", async () => {
-    expect(await demanded(() => {}, ca.certificate)).toMatch(/does not chain to the trust bundle of the members/);
+    expect(await demanded(() => {}, ca.certificate)).toMatch(/does not chain to a trusted CA/);
   });
 });

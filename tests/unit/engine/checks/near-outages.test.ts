@@ -15,27 +15,28 @@ const renewed = (days: number, by: Partial<CaTerm> = {}): Pick<LeafTerm, "renewa
   renewal: { at: at(days), everyMs: 60 * 86_400_000, by: { label: "Issuer data/ca", trusted: true, ...by } },
 });
 const intermediate = { subject: "CN=middle", fix: "Renew that CA" };
+const supplied = { path: "tls.secrets.server", what: "the certificate in Secret own", fix: "Put a renewed one there" };
 const [issuer, given, own] = [tlsSpec(), givenSpec(), ownCaSpec()];
 
 test.each<[string, EtcdSpec, LeafTerm]>([
-  ["etcd:tls.secrets.server: the certificate in Secret", given, leaf(-80, 10)],
-  ["expired on 2029-12-31", given, leaf(-90, -1)],
-  ["Put a renewed one there", given, leaf(0, 1, { isFirst: true })],
+  ["tls.secrets.server: the certificate in Secret", given, leaf(-80, 10, { supplied })],
+  ["expired on 2029-12-31", given, leaf(-90, -1, { supplied })],
+  ["Put a renewed one there", given, leaf(0, 1, { supplied, isFirst: true })],
   ["the CA of the certificates expires on 2030-01-11", given, leaf(0, 90, { caEnds: at(10) })],
   ["the CA of Issuer data/ca expires", issuer, leaf(0, 90, { caEnds: at(10), ...renewed(60) })],
   ["the intermediate CA CN=middle", issuer, leaf(0, 90, { caEnds: at(10), intermediate, ...renewed(60) })],
   ["cert-manager has not renewed it", issuer, leaf(-80, 10, renewed(-20))],
   ["rotationPolicy: Never", issuer, leaf(-50, 40, renewed(10, { renewal: { at: at(9.9), rekeys: true } }))],
-  ["db-server-held expires", own, leaf(-80, 10, { isHeld: true })],
-  ["the old CA expires", own, leaf(0, 90, { isHeld: true, caEnds: at(10) })],
+  ["db-server-held expires", own, leaf(-80, 10, { hasOwnCa: true, isHeld: true })],
+  ["the old CA expires", own, leaf(0, 90, { hasOwnCa: true, isHeld: true, caEnds: at(10) })],
 ])("an outage is near: %s", (text, spec, term) => {
   expect(nearOutages(spec, [term], NOW)).toEqual([expect.stringContaining(text)]);
 });
 
 test.each<[string, EtcdSpec, LeafTerm]>([
   ["more than two weeks are left", given, leaf(-350, 15, { caEnds: at(15) })],
-  ["a short-lived Secret is being renewed", given, leaf(-0.6, 0.4)],
-  ["a later update renews certificate and CA", own, leaf(-89, 1, { caEnds: at(2) })],
+  ["a short-lived Secret is being renewed", given, leaf(-0.6, 0.4, { supplied })],
+  ["a later update renews certificate and CA", own, leaf(-89, 1, { hasOwnCa: true, caEnds: at(2) })],
   ["cert-manager is just renewing", issuer, leaf(-2, 1, renewed(-0.01))],
   ["the issuer hides its CA", issuer, leaf(-59, 31, renewed(1, { trusted: undefined }))],
   ["the CA has been renewed", issuer, leaf(0, 90, { caEnds: at(5), ...renewed(60, { exchangedFrom: at(1) }) })],

@@ -69,7 +69,7 @@ test.each<[string, string, () => (scenario: Scenario) => void, RegExp]>([
     "does not name a member",
     "server",
     () => holds(server, leaf({ names: { dnsNames: [...members.slice(1), service] } })),
-    /does not name db-0\.db-pods\.data\.svc\.cluster\.local\. Issue it with these DNS names/,
+    /does not name db-0\.db-pods\.data\.svc\.cluster\.local\. Issue it with these names/,
   ],
   [
     "does not name the Service for clients",
@@ -81,19 +81,19 @@ test.each<[string, string, () => (scenario: Scenario) => void, RegExp]>([
     "is only for server auth, but peers need both usages",
     "peer",
     () => holds(peer, leaf({ usages: [SERVER_AUTH] })),
-    /without the extended key usage client auth\. Issue it with both/,
+    /lacks the extended key usage client auth\. Issue it with both/,
   ],
   [
     "is only for server auth, but belongs to a client",
     "client",
     () => holds(client, leaf({ usages: [SERVER_AUTH] })),
-    /without the extended key usage client auth/,
+    /lacks the extended key usage client auth/,
   ],
   [
     "has an empty ca.crt",
     "peer",
     () => holds(peer, { ...leaf(), ca: "" }),
-    /chains neither to its own ca\.crt nor to etcd:tls\.trustedCAs: CN=db .* is signed by CN=given.*Write the CA that signed it/,
+    /does not chain to a trusted CA: CN=db .* is signed by CN=given.*Write the CA that signed it/,
   ],
   [
     "has no ca.crt",
@@ -102,25 +102,25 @@ test.each<[string, string, () => (scenario: Scenario) => void, RegExp]>([
       const { ca: _, ...secret } = scenario.world.certManager.secrets.get(peer)!;
       scenario.world.certManager.secrets.set(peer, secret as never);
     },
-    /chains neither to its own ca\.crt nor to etcd:tls\.trustedCAs/,
+    /does not chain to a trusted CA/,
   ],
   [
     "has another CA in ca.crt",
     "peer",
     () => holds(peer, { ...leaf(), ca: authority("another").certificate }),
-    /chains neither to its own ca\.crt/,
+    /does not chain to a trusted CA.*etcd:tls\.trustedCAs/,
   ],
   [
     "has an expired CA",
     "server",
     () => holds(server, leaf({}, Authority.root("old", { notAfter: new Date("2021-01-01") }))),
-    /whose chain etcd refuses: CN=old \(serial 01, SHA-256 \S+\) expired on Jan {2}1 00:00:00 2021 GMT\. Reissue that certificate/,
+    /has an invalid chain: CN=old \(serial 01, SHA-256 \S+\) expired on Jan {2}1 00:00:00 2021 GMT\. Reissue that certificate/,
   ],
   [
     "has a CA without CA:TRUE",
     "peer",
     () => holds(peer, leaf({}, Authority.root("none", { unconstrained: true }))),
-    /whose chain etcd refuses: CN=none .* is not a CA \(BasicConstraints CA:TRUE is missing\)/,
+    /has an invalid chain: CN=none .* is not a CA \(BasicConstraints CA:TRUE is missing\)/,
   ],
   [
     "has an intermediate that is only for server auth, but peers need both usages",
@@ -130,7 +130,7 @@ test.each<[string, string, () => (scenario: Scenario) => void, RegExp]>([
       const { certificate, ...rest } = leaf({}, middle);
       return holds(peer, { ...rest, certificate: certificate + middle.certificate, ca: ca.certificate });
     },
-    /whose chain etcd refuses: CN=middle .* is not valid for client auth/,
+    /has an invalid chain: CN=middle .* is not valid for client auth/,
   ],
 ])(
   "the problem of a Secret that %s has its config path, its name, the rule and the fix",
@@ -146,7 +146,7 @@ test("a wildcard is not enough for peers, because they would depend on reverse D
   const [problem] = await problems(holds(peer, leaf({ names: { dnsNames: ["*.db-pods.data.svc.cluster.local"] } })));
   expect(problem).toMatchObject({
     path: "etcd:tls.secrets.peer",
-    rule: expect.stringContaining("does not name db-0.db-pods.data.svc.cluster.local"),
+    rule: expect.stringContaining("db-2.db-pods.data.svc.cluster.local. Its wildcard is not enough"),
   });
 });
 
@@ -225,7 +225,7 @@ describe("copies", () => {
     const scenario = await Scenario.settled(spec);
     scenario.world.configMaps.delete("db-trust-bundle");
     const copy = scenario.faults.run((ports) => copyGiven(new Cluster(ports, spec), "peer"));
-    await expect(copy).rejects.toThrow(/was not copied: .* does not chain to the trust bundle/);
+    await expect(copy).rejects.toThrow(/was not copied: .* does not chain to a trusted CA/);
   });
 
   test("are not written with a leaf whose CA the members do not trust yet", async () => {
@@ -233,7 +233,7 @@ describe("copies", () => {
     const before = scenario.world.certManager.secrets.get("db-peer-copied-cert");
     giveSecret(scenario.world, peer, { ca: "given-next" });
     const copy = scenario.faults.run((ports) => copyGiven(new Cluster(ports, spec), "peer"));
-    await expect(copy).rejects.toThrow(/given-given-peer was not copied: .* does not chain to the trust bundle/);
+    await expect(copy).rejects.toThrow(/given-given-peer was not copied: .* does not chain to a trusted CA/);
     expect(scenario.world.certManager.secrets.get("db-peer-copied-cert")).toBe(before);
     scenario.verify();
   });
@@ -245,7 +245,7 @@ describe("copies", () => {
     const { certificate, key } = leaf({}, none);
     holds(peer, { certificate: certificate + none.certificate, key, ca: ca.certificate })(scenario);
     const copy = scenario.faults.run((ports) => copyGiven(new Cluster(ports, spec), "peer"));
-    await expect(copy).rejects.toThrow(/was not copied: etcd refuses the certificate's chain: CN=none .* is not a CA/);
+    await expect(copy).rejects.toThrow(/was not copied: the certificate has an invalid chain: CN=none .* is not a CA/);
     expect(scenario.world.certManager.secrets.get("db-peer-copied-cert")).toBe(before);
   });
 });

@@ -18,7 +18,7 @@ const hours = (from: number, to: number): IssueOptions => ({
 
 describe("a leaf that cert-manager keeps", () => {
   const stale = (asked: typeof withoutDuration, options: IssueOptions, from = ca, settled = ca.certificate) =>
-    staleness({ ...from.issue("db", options) }, asked, settled, now);
+    staleness({ ...from.issue("db", { names: asked, ...options }) }, asked, settled, now);
 
   test.each<[string, () => string | undefined, string | undefined]>([
     ["matches the spec", () => stale(withoutDuration, hours(-1, 2159)), undefined],

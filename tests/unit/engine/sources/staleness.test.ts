@@ -9,7 +9,7 @@ const asked = tlsSpec().tls!.certificates[0]!;
 
 function judged(fromDays: number, toDays: number): string | undefined {
   const validity = { notBefore: new Date(NOW + fromDays * DAY), notAfter: new Date(NOW + toDays * DAY) };
-  const material = ca.issue("leaf", { ...validity, encoding: asked.privateKey.encoding });
+  const material = ca.issue("leaf", { ...validity, names: asked, encoding: asked.privateKey.encoding });
   return staleness(material, asked, ca.certificate, NOW);
 }
 
@@ -36,6 +36,6 @@ test("clocks that differ by a minute are no reason to reissue a leaf", () => {
 test("a leaf that is valid longer than its CA is reissued once the CA has expired", () => {
   const ended = Authority.root("ended", { notBefore: new Date(NOW - 90 * DAY), notAfter: new Date(NOW - DAY) });
   const validity = { notBefore: new Date(NOW - 10 * DAY), notAfter: new Date(NOW + 80 * DAY) };
-  const material = ended.issue("leaf", { ...validity, encoding: asked.privateKey.encoding });
+  const material = ended.issue("leaf", { ...validity, names: asked, encoding: asked.privateKey.encoding });
   expect(staleness(material, asked, ended.certificate, NOW)).toMatch(/expired/);
 });

@@ -46,18 +46,13 @@ test("a key that does not fit the chosen cipher suites of TLS 1.2 is refused", a
 });
 
 test.each<[string, IssueOptions, IssueOptions, RegExp]>([
-  ["an expired CA", { notAfter: new Date("2029-01-01") }, {}, /etcd refuses the certificate's chain: CN=ca .* exp/],
-  [
-    "a CA certificate without CA:TRUE",
-    { intermediate: false },
-    {},
-    /etcd refuses the certificate's chain: CN=ca .* is not a CA/,
-  ],
+  ["an expired CA", { notAfter: new Date("2029-01-01") }, {}, /has an invalid chain: CN=ca .* exp/],
+  ["a CA certificate without CA:TRUE", { intermediate: false }, {}, /has an invalid chain: CN=ca .* is not a CA/],
   [
     "a shared certificate without client auth",
     {},
     { usages: ["serverAuth"] },
-    /CN=kubernetes .* is not valid for client auth/,
+    /lacks the extended key usage client auth/,
   ],
 ])("%s is refused, in preview and in the update, before a host is asked", async (_, root, leaf, why) => {
   for (const verdict of await verdicts(Authority.root("ca", root), leaf)) expect(verdict).toMatch(why);

@@ -6,7 +6,7 @@ import { provideSecrets } from "../../../simulation/world/given";
 import { APP, JOB, PasswordStory } from "../../../simulation/world/password-story";
 import { preview, up } from "../../../simulation/world/program";
 import { Deployment } from "../../../simulation/world/pulumi";
-import { asReader } from "../../../simulation/world/reader";
+import { asReader, RULES } from "../../../simulation/world/reader";
 import { ownIssuerSpec } from "../../../simulation/world/specs";
 
 async function readerPreview({ faults, state }, spec) {

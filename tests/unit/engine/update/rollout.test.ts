@@ -313,7 +313,9 @@ describe("a walk that is stopped", () => {
 
   test("because somebody has changed the workload", async () => {
     const message = await disturbed("evict", ({ world }) => world.people.editImage("example.org/etcd", "another"));
-    expect(message).toMatch(/^(StatefulSet db has the template|db-\d came back on revision) .* run the update again$/);
+    expect(message).toMatch(
+      /^StatefulSet db has another template .*containers\[etcd\]\.image\)\. Run the update again/,
+    );
   });
 
   test("because no member can take over from the leader", async () => {

@@ -20,7 +20,7 @@ interface Module {
   uses: Set<string>;
 }
 
-const FOLDERS = ["config", "manifests", "engine", "components", "commands"];
+const FOLDERS = ["config", "manifests", "engine", "components", "construct", "commands"];
 const DOCUMENT = join(repository, "docs/internals/architecture.md");
 
 function modulesOf(folder: string): Module[] {
@@ -73,10 +73,10 @@ function picture(modules: Module[]): string[] {
   ];
 }
 
-/** From outside, the engine's door leads to its updates. From within, `engine` is the ports. */
+/** From outside, the engine's door leads to what drivers call. From within, `engine` is the ports. */
 function expanded({ name: from, uses }: Module, shown: Module[]): Set<string> {
   const isShown = (name: string) => shown.some((part) => part.name === name);
-  const door = from.startsWith("engine/") ? [] : ["engine/update"];
+  const door = from.startsWith("engine/") ? [] : ["engine/driver"];
   return new Set([...uses].flatMap((name) => (isShown(name) ? name : door)).filter(isShown));
 }
 

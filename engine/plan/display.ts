@@ -117,6 +117,10 @@ export function purposeText(purpose: Purpose): string {
       return "members load the current trust bundle";
     case "repair":
       return "repair members that do not trust their own certificates";
+    case "repair-unfit":
+      return "repair members that cannot connect with their certificates";
+    case "relay":
+      return "one member trusts both CAs, and relays between the others";
     case "revive":
       return "repair members that fail with their current settings";
     case "version":

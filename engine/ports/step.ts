@@ -63,7 +63,8 @@ export type Purpose =
   | { kind: "keys"; keys: string[] }
   | { kind: "admission" | "undo-edit"; workload: string }
   | { kind: NonNullable<RollingRestart["reason"]> }
-  | { kind: "admit-names" | "prepare" | "take-over" | "load-bundle" | "config" | "finish" | "revive" };
+  | { kind: "admit-names" | "prepare" | "take-over" | "load-bundle" | "config" | "finish" }
+  | { kind: "revive" | "repair-unfit" | "relay" };
 
 /**
  * A new member is added as a learner, started, and promoted once it has caught up. A leaving member is removed and then

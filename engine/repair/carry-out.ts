@@ -23,7 +23,15 @@ import { subjectsBeyond } from "../x509";
 import { claimSign } from "./evidence";
 import { fallbackOf } from "./fallback";
 import type { Repair } from "./find";
-import { downWithOtherSettings, phasesOf, repairOrder, repairRendering, repairRestart, repairStage } from "./restarts";
+import {
+  downWithOtherSettings,
+  phasesOf,
+  type RepairPhase,
+  repairOrder,
+  repairRendering,
+  repairRestart,
+  repairStage,
+} from "./restarts";
 
 /**
  * Runs a repair; see `Repair`. The trust bundle must already have every CA that members should trust. An interrupted
@@ -38,7 +46,7 @@ export async function carryOutRepair(
 ): Promise<void> {
   await keepClosed(observation.cluster);
   // The others must present their new certificate before they can dial the relay.
-  if (repair.relays) await awaitServing(observation.cluster);
+  if (repair.relays && !repair.relay) await awaitServing(observation.cluster);
   for (const [index, phase] of (await phasesOf(observation, repair)).entries()) {
     const current =
       index === 0 ? observation : await observation.cluster.despiteOutage(() => observe(observation.cluster));
@@ -62,7 +70,7 @@ class RepairRestarter {
   constructor(
     private readonly owner: string,
     private readonly observation: Observation,
-    private readonly repair: Repair,
+    private readonly repair: RepairPhase,
     private readonly journal: Journal,
   ) {
     this.cluster = observation.cluster;
@@ -109,7 +117,8 @@ class RepairRestarter {
       // If members reject each other, none becomes ready until enough of them have restarted, so do not wait for them.
       if (!this.repair.pauses) {
         await this.awaitReady(pods.filter(({ name }) => !left.includes(name)).map(({ name }) => name));
-      } else if (this.repair.relays) await this.awaitLinked(pods.filter(({ name }) => !left.includes(name)));
+      } else if (this.repair.relays)
+        await this.awaitLinked(pods.filter(({ name }) => this.members.includes(name) && !left.includes(name)));
       const [next] = await this.cluster.despiteOutage(() => repairOrder({ ...this.observation, pods }, left));
       const pod = pods.find(({ name }) => name === next);
       if (pod) await this.restart(pod, workload, left.length);

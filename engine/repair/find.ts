@@ -49,6 +49,8 @@ export interface Repair {
   tls?: MemberTls;
   /** Whether one member first becomes a relay between the others; see `relayMounts`. */
   relays?: boolean;
+  /** The member that an interrupted repair has already made the relay. */
+  relay?: string | undefined;
   /** Set if the cause is an unfit certificate rather than missing trust. */
   cause?: string;
   /** See `Unfit`. */
@@ -150,7 +152,11 @@ async function unfitFinding(
     const peer = await fitPeerOf(observation, tls);
     if (!peer || !isAccepted(peer.certificate, [bundle], now)) continue;
     const pauses = (isolates && 2 * unfit.pods.length > pods.length) || !isAccepted(peer.certificate, trusted, now);
-    return { repair: { ...repairOf(members, pauses, bundle), tls, cause, refusesClients } };
+    const [relay, ...more] = unfit.pods;
+    const hasRelay =
+      pauses && !isolates && more.length === 0 && relay?.ready && behind.length > 0 && !behind.includes(relay);
+    const repair = { ...repairOf(hasRelay ? behind : members, pauses, bundle), tls, cause, refusesClients };
+    return { repair: hasRelay ? { ...repair, relays: true, relay: relay.name } : repair };
   }
   const server = certificateOf(liveTls, "server")!.secretName;
   const relays = !moves && behind.length === pods.length && (await canServePeers(observation, server, trusted));

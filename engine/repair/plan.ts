@@ -7,6 +7,7 @@ import {
   downWithOtherSettings,
   majorityOf,
   phasesOf,
+  type RepairPhase,
   repairOrder,
   repairRendering,
   repairRestart,
@@ -35,7 +36,7 @@ function pausesWrites({ cluster }: Observation, { pauses, relays }: Repair): boo
 async function planPhase(
   owner: string,
   observation: Observation,
-  repair: Repair,
+  repair: RepairPhase,
 ): Promise<{ steps: PlanStep[]; after: Observation }> {
   const rolling = repairRestart(observation, repair);
   const rendering = repairRendering(owner, observation, repair);
@@ -51,7 +52,7 @@ async function planPhase(
   const restart = (member: string): PlanStep => ({
     ...rollingStep(rolling, { kind: "restart", member }),
     voters,
-    purposes: [{ kind: "repair" } as const],
+    purposes: [{ kind: repair.purpose }],
     pauses: pausesWrites(observation, repair),
   });
   const after = hash ? afterRestarts(observation, { hash, stage, trustRevision }, order) : observation;

@@ -9,15 +9,21 @@ import { relayMounts } from "./unfit";
 
 /* Which members a repair restarts, in which order, and on which template. */
 
+export interface RepairPhase extends Repair {
+  purpose: "repair" | "repair-unfit" | "relay" | "mount-new-secrets";
+}
+
 /** The rolling restarts of a repair. With a relay: that member, then the others, and then that member again. */
-export async function phasesOf(observation: Observation, repair: Repair): Promise<Repair[]> {
-  if (!repair.relays) return [repair];
-  const [first, ...rest] = await repairOrder(observation, repair.members);
-  const { relay, others } = relayMounts(observation, observation.liveTls!);
+export async function phasesOf(observation: Observation, repair: Repair): Promise<RepairPhase[]> {
+  if (!repair.relays) return [{ ...repair, purpose: repair.cause ? "repair-unfit" : "repair" }];
+  const order = await repairOrder(observation, repair.members);
+  const name = repair.relay ?? order[0]!;
+  const { relay, others } = relayMounts(observation, repair.tls ?? observation.liveTls!);
+  const alone = { ...repair, members: [name], pauses: false };
   return [
-    { ...repair, members: [first!], pauses: false, tls: relay },
-    { ...repair, members: rest, tls: others },
-    { ...repair, members: [first!], pauses: false, tls: others, relays: false },
+    ...(repair.relay ? [] : [{ ...alone, tls: relay, purpose: "relay" as const }]),
+    { ...repair, members: order.filter((each) => each !== name), tls: others, purpose: "repair-unfit" },
+    { ...alone, tls: others, relays: false, purpose: "mount-new-secrets" },
   ];
 }
 
@@ -48,8 +54,9 @@ export function repairStage(observation: Observation, { members }: Repair): Stag
   return stageOf(pod?.annotations) ?? currentStage(observation);
 }
 
-export function repairRestart(observation: Observation, repair: Repair): RollingRestart {
-  return { reason: "repair", number: 1, of: 1, to: repairStage(observation, repair) };
+export function repairRestart(observation: Observation, repair: RepairPhase): RollingRestart {
+  const reason = repair.purpose === "mount-new-secrets" ? repair.purpose : "repair";
+  return { reason, number: 1, of: 1, to: repairStage(observation, repair) };
 }
 
 /**

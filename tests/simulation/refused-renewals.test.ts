@@ -103,11 +103,9 @@ describe.each([
     ["tls.issuer", { issuer: {} }],
   ])("%s repairs it, and the plan says whether writes pause", async (_name, tls) => {
     const scenario = await afterRenewal(habits, aliases);
-    const { pause, preview, planned, recorded } = await longestPause(scenario, specOf(tls));
+    const { pause, preview } = await longestPause(scenario, specOf(tls));
     expect([pause > 0, preview.cost.pausesWrites]).toEqual([hasNoRelay, hasNoRelay]);
-    expect(recorded.filter((step) => /restart/.test(step))).toHaveLength(
-      planned.filter((step) => /restart/.test(step)).length,
-    );
+    expect(restarts(scenario)).toBe(preview.cost.restarts);
     await expectRepaired(scenario, specOf(tls));
   });
 
@@ -124,6 +122,21 @@ test.each([1, 5])("another issuer also repairs %i members", async (replicas) => 
   const scenario = await afterRenewal(SERVER_ONLY, ALL, specOf(CA_A, replicas));
   await scenario.once(specOf(CA_B, replicas));
   await expectRepaired(scenario, specOf(CA_B, replicas));
+});
+
+test("a repair that is killed after its relay has restarted continues without a pause", async () => {
+  const scenario = await afterRenewal(SERVER_ONLY, ALL);
+  const { evicting } = scenario.invariants;
+  scenario.invariants.evicting = (name) => {
+    if (restarts(scenario) === 1) throw new Error("interrupted");
+    evicting.call(scenario.invariants, name);
+  };
+  await expect(scenario.once(specOf(CA_B))).rejects.toThrow("interrupted");
+  scenario.invariants.evicting = evicting;
+  scenario.invariants.broken.length = 0;
+  const { pause, preview } = await longestPause(scenario, specOf(CA_B));
+  expect([pause, preview.cost.pausesWrites, preview.cost.restarts, restarts(scenario)]).toEqual([0, false, 6, 7]);
+  await expectRepaired(scenario, specOf(CA_B));
 });
 
 test("an application's certificate is judged, too", async () => {

@@ -20,7 +20,8 @@ export function* authProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
     const path = `auth.users[${index}]`;
     if (secretName === undefined && !showsCertificates) {
       const rule = `is required, because ${name} has neither a password nor a client certificate`;
-      yield problem(joinPath(path, "secretName"), undefined, rule, "Name a Secret with its password");
+      const fix = `Name a Secret with its password. If ${name} already exists without one, etcd accepts none for it: first add a user with another name and a secretName, move the clients to it, and remove ${name}`;
+      yield problem(joinPath(path, "secretName"), undefined, rule, fix);
     }
     for (const [number, { prefix, key }] of permissions.entries()) {
       if ((prefix === undefined) !== (key === undefined)) continue;

@@ -23,6 +23,7 @@ import type { PlanStep } from "../plan";
 import type { AccountChange, Accounts, EtcdUser, KubePorts, Permission } from "../ports";
 import { prefixRange } from "../ports";
 import { changeLedger } from "../requests";
+import { verifyEnabled } from "./enabling";
 import { checkPassword } from "./password-check";
 import { noteStaleTokens, readStaleTokens, renewTokens } from "./stale-tokens";
 import { type Account, accountStep, accountSteps, merged, type Wanted } from "./steps";
@@ -49,6 +50,8 @@ export interface AccountPlan {
   secrets: SecretVersions;
   /** Users that have a Secret, but for which etcd accepts no password. */
   passwordless: string[];
+  /** The passwords in the Secrets, by user. */
+  passwords: Record<string, string>;
   tokenLoss: (steps: PlanStep[]) => Promise<TokenLoss>;
   /** Runs one step. */
   change: (step: AccountChange) => Promise<void>;
@@ -87,12 +90,15 @@ export async function planAccounts(
     findTokenLoss(observation, { spec, previous: last.spec }, steps);
   const change = (step: AccountChange) =>
     cluster.askAny(pods, (address) => ports.etcd.changeAccounts(address, step, CALL_DEADLINE_MS));
-  return { steps: accountSteps(live, wanted), secrets, passwordless, tokenLoss, change };
+  const passwords = Object.fromEntries(
+    wanted.accounts.flatMap(({ name, password }) => (password ? [[name, password]] : [])),
+  );
+  return { steps: accountSteps(live, wanted), secrets, passwordless, passwords, tokenLoss, change };
 }
 
 /** Runs the steps in order, and reports each. An interrupted update resumes from etcd's current state. */
 export async function settleAccounts(ports: KubePorts, spec: EtcdSpec, last: LastAccounts): Promise<SecretVersions> {
-  const { steps, secrets, tokenLoss, change } = await planAccounts(ports, spec, last);
+  const { steps, secrets, passwords, tokenLoss, change } = await planAccounts(ports, spec, last);
   const cluster = new Cluster(ports, spec);
   const report = (step: PlanStep): void => ports.report.step({ step });
   const planned = steps.map(accountStep);
@@ -102,6 +108,7 @@ export async function settleAccounts(ports: KubePorts, spec: EtcdSpec, last: Las
     await change(step);
     report(accountStep(step));
   }
+  await verifyEnabled(cluster, steps, { passwords, change });
   await renewTokens(cluster, (await readStaleTokens(cluster)).sort(), report);
   return secrets;
 }

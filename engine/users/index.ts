@@ -2,6 +2,7 @@ export type { AccountPlan } from "./accounts";
 export { droppedUsers, planAccounts, type SecretVersions, settleAccounts } from "./accounts";
 export { stillUsedProblems } from "./in-use";
 export { addingSteps, neededAccounts } from "./needed";
+export { assertUsersCanSignIn } from "./passwordless";
 export { changeAccount, newPasswords } from "./passwords";
 export { restoreAccounts } from "./restored";
 export { forgetStaleTokens, noteStaleTokens, readStaleTokens, renewTokens, signInStep } from "./stale-tokens";

@@ -6,6 +6,13 @@ export class SimulatedAccounts {
   known: Omit<Accounts, "on"> = { users: {}, roles: {} };
   passwords: Record<string, string | undefined> = {};
 
+  /** The users that were created without a password. etcd ignores any that is set later. */
+  private readonly passwordless = new Set<string>();
+
+  takesNoPassword(user: string): boolean {
+    return user in this.known.users && this.passwordless.has(user);
+  }
+
   load({ accounts: { users, roles }, passwords }: Content): void {
     this.known = structuredClone({ users, roles });
     this.passwords = { ...passwords };
@@ -38,11 +45,12 @@ export class SimulatedAccounts {
       case "add-user":
         if (users[change.user]) throw new Failure("no-answer", "etcdserver: user name already exists");
         users[change.user] = [];
+        this.passwordless[change.password ? "delete" : "add"](change.user);
         this.passwords[change.user] = change.password;
         return;
       case "set-password":
         known(users, change.user);
-        this.passwords[change.user] = change.password;
+        if (!this.passwordless.has(change.user)) this.passwords[change.user] = change.password;
         return;
       case "give-role":
         known(users, change.user);

@@ -11,6 +11,7 @@ import { mentionSpread } from "../operations/replace";
 import { lostDataCause } from "../operations/restore";
 import { DESTRUCTIVE, dueSource, reviewRequests } from "../requests";
 import { isFailing, refuseUnhealthy } from "../restarts";
+import { assertUsersCanSignIn } from "../users";
 import { mergeTrust } from "../x509";
 import { checkDiskSpace } from "./disk-space";
 import { REQUEST_RULES } from "./order";
@@ -35,6 +36,7 @@ export const CHECKS_AFTER: Check[] = [
 export async function checkMembers(planning: Planning): Promise<Part> {
   const { observation } = await planning.live();
   await assertAuthentication(observation.cluster, observation.pods);
+  await assertUsersCanSignIn(observation, planning.previous);
   await assertQuota(observation, planning.cluster.spec, planning.previous);
   return {};
 }

@@ -178,6 +178,7 @@ export class SimulatedEtcd implements EtcdPort {
     this.reach(address);
     const denied = this.denied(address);
     const { name = "", password } = address.user ?? {};
+    if (denied && this.world.accounts.takesNoPassword(name)) return { on: true, denied, takesNoPassword: true };
     // Another user signs in, but may not list the roles.
     if (denied && name !== this.world.etcdUser?.name && password && this.world.accounts.passwords[name] === password)
       return { on: true, denied: "etcdserver: permission denied", lacksRole: true as const };

@@ -106,6 +106,7 @@ rules:
   # `delete`: certificates that no pod mounts any more. `list`: test certificates that a killed update left behind.
   # `create` and `patch`: certificates of `etcd:tls.ca`, copies of `etcd:tls.secrets`, and new Secrets if the source of
   # certificates or a `secretName` changes, and a new CA with `etcd:tls.clients[].restart` or `etcd:tls.pauseCAChange`.
+  # `patch` also keeps a Secret from being deleted with the Certificate that owns it.
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get, list, delete, create, patch]

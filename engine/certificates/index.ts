@@ -8,8 +8,11 @@ export {
 export { differs, withServedCa, writeOwnLeaf } from "./leaf-secret";
 export { lifetimeFault } from "./lifetime";
 export { LONGEST_CLOCK_WAIT_MS } from "./own-clock";
+export { ownIssuedSecrets } from "./owners";
 export {
   canUsePlaceholders,
+  type EarlierSecret,
+  earlierSecrets,
   movedSecrets,
   unusedSecrets,
   writePlaceholders,

@@ -1,8 +1,8 @@
-import { bundleCopyName, CodedError, type EtcdSpec, heldSecretName, trustBundleName } from "../../config";
-import { CERT_MANAGER, type KubeObject } from "../../manifests";
+import { bundleCopyName, CodedError, type EtcdSpec, heldSecretName, keyName, trustBundleName } from "../../config";
+import { CERT_MANAGER, COMPONENT, type KubeObject } from "../../manifests";
 import { isFinished, type PodSpec, type References, referencesOf } from "../applications";
 import { belongsToOtherInstance, instanceOf, MADE_FOR, waitFor } from "../cluster";
-import type { KubePorts } from "../ports";
+import { type KubePorts, tolerate } from "../ports";
 import { ISSUED_FOR } from "./status";
 
 /** How long to wait until an object that is to be deleted is no longer mounted. */
@@ -17,13 +17,42 @@ export interface CertificateSecret {
   instance?: string;
 }
 
-/** Throws if the Secret exists already and is not for this certificate: the update would overwrite it. */
-export async function claimSecret(ports: KubePorts, { namespace, secretName, certificateName }: CertificateSecret) {
+/** Throws if the Secret exists already and is not for this certificate, or if another Certificate writes it. */
+export async function claimSecret(ports: KubePorts, claimed: CertificateSecret): Promise<void> {
+  const { namespace, secretName, certificateName } = claimed;
   const secret = await ports.kube.get("v1", "Secret", namespace, secretName);
-  if (!secret || madeFor(secret) === certificateName) return;
-  throw new CodedError(
-    "ETCD_NAME_IN_USE",
-    `Secret ${namespace}/${secretName} already exists and was not created for the certificate ${certificateName}; the update would overwrite it. Name another Secret in tls.certificates[].secretName or tls.clients[].secretName, or delete this one`,
+  if (secret && madeFor(secret) === certificateName) return;
+  const writers = await otherWriters(ports, claimed, secret);
+  if (!secret && writers.length === 0) return;
+  const found = secret
+    ? `already exists and was not created for the certificate ${certificateName}; the update would overwrite it`
+    : `is not free for the certificate ${certificateName}`;
+  const rename = `Name another Secret in ${keyName("tls.certificates")}[].secretName or ${keyName("tls.clients")}[].secretName`;
+  const others = writers.map((name) => `Certificate ${namespace}/${name}`).join(" and ");
+  const fix = others
+    ? `cert-manager writes it for ${others}, and recreates it if it is deleted. ${rename}, or remove ${others} and then the Secret`
+    : `${rename}, or delete this one`;
+  throw new CodedError("ETCD_NAME_IN_USE", `Secret ${namespace}/${secretName} ${found}. ${fix}`);
+}
+
+/** The names of the other Certificates that have this Secret in their spec. */
+async function otherWriters(
+  { kube }: KubePorts,
+  { namespace, secretName, certificateName }: CertificateSecret,
+  secret: KubeObject | undefined,
+): Promise<string[]> {
+  const all = await kube.list(CERT_MANAGER, "Certificate", namespace).catch(tolerate("forbidden", "not-found"));
+  // A cluster without cert-manager's certificates needs no permission for Certificates.
+  if (!all) return [secret?.metadata.annotations?.[ISSUED_FOR] || []].flat();
+  return all
+    .filter((each) => writes(each, secretName))
+    .map(({ metadata }) => metadata.name)
+    .filter((name) => name !== certificateName);
+}
+
+function writes(certificate: KubeObject, secretName: string): boolean {
+  return (
+    (certificate.spec as { secretName?: string } | undefined)?.secretName === secretName && !isTerminating(certificate)
   );
 }
 
@@ -44,20 +73,27 @@ export async function releaseSecret(
 }
 
 /**
- * During a paused CA rotation, clients must be able to start until they have moved to the new source's Secrets. Ending
- * the pause deletes the old ones.
+ * During a paused CA rotation, clients must be able to start until they have moved to their new Secrets, also those that
+ * have no pod at the moment. Ending the pause deletes the old Secrets.
  */
 async function outlastsPause(ports: KubePorts, namespace: string, secret: KubeObject): Promise<boolean> {
   const name = secret.metadata.labels?.["app.kubernetes.io/instance"];
-  if (name === undefined || !isForClient({ name }, madeFor(secret))) return false;
+  if (name === undefined || !isOfLeaf(secret)) return false;
   const holding = await podsMounting(ports, namespace, [heldSecretName({ name })]);
   if (holding.every(isTerminating)) return false;
-  return (await podsMounting(ports, namespace, [secret.metadata.name])).length > 0;
+  if (isForClient({ name }, madeFor(secret))) return true;
+  return (await podsMounting(ports, namespace, [secret.metadata.name])).some((pod) => !isMember(pod));
 }
 
-/** Whether `certificate` names the cluster's client certificate, or one in `tls.clients`. */
+/** As opposed to the key of a CA, or the copy of the server certificate. */
+export function isOfLeaf({ metadata: { name, labels = {} } }: KubeObject): boolean {
+  const held = heldSecretName({ name: labels["app.kubernetes.io/instance"] ?? "" });
+  return name !== held && ["certificate", "seed"].includes(labels[COMPONENT] ?? "");
+}
+
+/** Whether `certificate` names the cluster's client certificate, the metrics exporter's, or one in `tls.clients`. */
 export function isForClient({ name }: Pick<EtcdSpec, "name">, certificate = ""): boolean {
-  return certificate.startsWith(`${name}-client-`);
+  return certificate.startsWith(`${name}-client-`) || certificate === `${name}-metrics-exporter-cert`;
 }
 
 /**
@@ -67,18 +103,17 @@ export function isForClient({ name }: Pick<EtcdSpec, "name">, certificate = ""):
 export async function releaseIssuedSecret(ports: KubePorts, secret: CertificateSecret) {
   const { namespace, secretName, certificateName } = secret;
   const certificate = await ports.kube.get(CERT_MANAGER, "Certificate", namespace, certificateName);
-  const fills = (certificate?.spec as { secretName?: string } | undefined)?.secretName === secretName;
-  if (certificate && fills && !isTerminating(certificate)) return;
+  if (certificate && writes(certificate, secretName)) return;
   await releaseSecret(ports, secret);
 }
 
-/** Deletes what an unfinished CA rotation kept: the clients' previous Secrets, and the copy of the server certificate. */
+/** Deletes what an unfinished CA rotation kept: the previous Secrets, and the copy of the server certificate. */
 async function releaseHeldSecrets(ports: KubePorts, spec: Pick<EtcdSpec, "name" | "namespace">): Promise<void> {
   const { name, namespace } = spec;
   const held = await ports.kube.get("v1", "Secret", namespace, heldSecretName(spec));
   if (!held) return;
   const own = await ports.kube.list("v1", "Secret", namespace, `app.kubernetes.io/instance=${name}`);
-  for (const secret of [...own.filter((each) => isForClient(spec, madeFor(each))), held]) {
+  for (const secret of [...own.filter(isOfLeaf), held]) {
     const { name: secretName, annotations = {} } = secret.metadata;
     const certificateName = madeFor(secret) ?? "";
     await releaseIssuedSecret(ports, { namespace, secretName, certificateName, ...instanceOf(annotations) });
@@ -143,7 +178,8 @@ export async function podsMounting(
   return (await kube.list("v1", "Pod", namespace)).filter((pod) => !isFinished(pod) && mounts(pod));
 }
 
-function madeFor(secret: KubeObject): string | undefined {
+/** The name of the certificate that a Secret holds. */
+export function madeFor(secret: KubeObject): string | undefined {
   const { annotations = {} } = secret.metadata;
   return annotations[ISSUED_FOR] || annotations[MADE_FOR];
 }

@@ -85,7 +85,7 @@ async function writeCaFiles(running: Running<KubePorts>): Promise<boolean> {
 
 interface Write {
   patch: KubeObject;
-  /** False if the patch only removes CAs. */
+  /** Whether an application needs the patch. False if it only removes CAs. */
   adds: boolean;
 }
 
@@ -108,7 +108,7 @@ async function findWrites(update: Update<KubePorts>): Promise<Write[]> {
 function clientLeaves({ cluster: { spec } }: Update): LeafSpec[] {
   const server = certificateOf(spec.tls, "server")!.secretName;
   return ownCertificates(spec.tls).filter(
-    ({ alias, secretName }) => roleOf(alias) === "client" && secretName !== server,
+    ({ alias, secretName }) => (roleOf(alias) === "client" || alias === "metrics-exporter") && secretName !== server,
   );
 }
 
@@ -121,7 +121,7 @@ interface Needs {
 
 async function writeOf(
   { cluster }: Update<KubePorts>,
-  { secretName: name, issuerRef }: LeafSpec,
+  { alias, secretName: name, issuerRef }: LeafSpec,
   { servers, bundle, isNeeded }: Needs,
 ): Promise<Write[]> {
   const { ports, spec } = cluster;
@@ -136,5 +136,7 @@ async function writeOf(
   // The resourceVersion keeps the patch from undoing a renewal, or recreating a Secret that was just deleted.
   const metadata = { name, namespace: spec.namespace, resourceVersion: secret.metadata.resourceVersion, annotations };
   const patch = { apiVersion: "v1", kind: "Secret", metadata, data: { "ca.crt": Buffer.from(pem).toString("base64") } };
-  return [{ patch: patch as KubeObject, adds: added.length > 0 && lackingCas(file.pem, servers, bundle).length > 0 }];
+  // The PodMonitor reads the trust bundle, so the metrics exporter's Secret alone is no reason for an update.
+  const adds = alias !== "metrics-exporter" && added.length > 0 && lackingCas(file.pem, servers, bundle).length > 0;
+  return [{ patch: patch as KubeObject, adds }];
 }

@@ -1,7 +1,15 @@
-import { certificateName, certificateOf, classify, type EtcdSpec, heldSecretName } from "../../config";
+import {
+  certificateName,
+  certificateOf,
+  certificateSource,
+  classify,
+  type EtcdSpec,
+  heldSecretName,
+} from "../../config";
 import { holdsServer, type MemberTls } from "../../manifests";
 import type { KubeAction, Update } from "../action";
 import { declaredWorkloads, readApplications, readsOurFiles } from "../applications";
+import { earlierSecrets } from "../certificates";
 import { assertSecretPermissions } from "../checks";
 import { type Cluster, FatalError, isOnKubernetes, type Observation } from "../cluster";
 import type { PlanStep } from "../plan";
@@ -30,7 +38,7 @@ export async function replacesServerCa(update: Update, settled: Trust): Promise<
   return settled.server === "" && classify(update.previous, update.request.spec).issuerChanged;
 }
 
-/** Whether some clients must load the trust bundle before members may serve their next certificate. */
+/** Whether some clients need new files before members may serve their next certificate. */
 export const mustHold: KubeAction<Trust, boolean | undefined> = {
   needsKubernetes: true,
   keepsState: true,
@@ -54,8 +62,19 @@ export const mustHold: KubeAction<Trust, boolean | undefined> = {
 
 async function hasWaitingClients(update: Update<KubePorts>, settled: Trust): Promise<boolean> {
   const { cluster } = update;
+  if (cluster.spec.tls?.pauseCAChange && (await movesSecrets(update))) return true;
   const isAsked = cluster.spec.tls?.pauseCAChange || (await readApplications(cluster)).some(readsOurFiles);
   return isAsked && replacesServerCa(update, settled);
+}
+
+/** Clients need the pause to move to the Secrets of another source, even if that has the same CA. */
+async function movesSecrets({ cluster, previous, request }: Update<KubePorts>): Promise<boolean> {
+  if (changesSource(previous, cluster.spec)) return true;
+  return !request.hidesSecrets && (await earlierSecrets(cluster)).some(({ moves }) => moves);
+}
+
+export function changesSource(previous: EtcdSpec | undefined, { tls }: EtcdSpec): boolean {
+  return previous?.tls !== undefined && certificateSource(previous.tls) !== certificateSource(tls!);
 }
 
 export const copyOldServerCert: KubeAction = {

@@ -4,6 +4,7 @@ export { discoverCas, restoreBundle, setBundle } from "./bundle";
 export { repairCaFiles, syncCaFiles, withCaFiles } from "./ca-files";
 export { restoreOldServerCert } from "./deleted-held";
 export {
+  changesSource,
   copyOldServerCert,
   heldStep,
   keepsOldServerCert,

@@ -24,7 +24,7 @@ import {
   mergeTrust,
   type Trust,
 } from "../x509";
-import { serverLeaf, servesOldServerCert, writeHeld } from "./held-server";
+import { replacesServerCa, serverLeaf, servesOldServerCert, writeHeld } from "./held-server";
 
 /** The trust bundle after this update. While a CA rotation is paused, no CA is removed from it. */
 export async function keptTrust(update: Update, settled: Trust | undefined): Promise<Trust | undefined> {
@@ -37,6 +37,13 @@ export async function keptTrust(update: Update, settled: Trust | undefined): Pro
 async function mentionPause(planning: Planning, settled: Trust | undefined): Promise<Part> {
   const { observation, bundle } = await planning.look();
   const old = certificatesBeyond(bundle?.pem ?? "", (settled ?? bundle)?.pem);
+  const isSameCa = settled && old.length === 0 && !(await replacesServerCa(planning, settled));
+  if (isSameCa && servesOldServerCert(observation))
+    return {
+      warnings: [
+        `${keyName("tls.pauseCAChange")} keeps the clients' previous Secrets, and members keep their server certificate. When every client uses its new Secret, remove the key`,
+      ],
+    };
   const warning =
     old.length > 0 || servesOldServerCert(observation)
       ? `${keyName("tls.pauseCAChange")} pauses the CA rotation: members still trust ${describeOldCas(old, settled) || "the old CA"}, and keep their server certificate. When every client has loaded ${terms().caBundle} and its new certificate, remove the key`

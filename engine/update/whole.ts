@@ -1,6 +1,7 @@
 import { classify, type EtcdSpec, keyName, type OperationKind, terms } from "../../config";
 import { stageOf } from "../../manifests";
 import { type Action, hasTlsMembers, type KubeAction, lookAt, type Part, type UpdateRequest } from "../action";
+import { ownIssuedSecrets } from "../certificates";
 import {
   checkOwnership,
   checkPrerequisites,
@@ -68,6 +69,7 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
     if (isOnKubernetes(cluster)) await noteStaleTokens(cluster, tokens?.hit);
     await running.do(syncMetadata);
     await afterCertificates(running, await firstHalf(), renewed);
+    if (isOnKubernetes(cluster)) await ownIssuedSecrets(cluster);
     if (start !== "new") {
       await tidyUp(cluster, (await assertNoStepsLeft(cluster, request)).workload);
       running.forget();

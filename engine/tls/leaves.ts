@@ -18,6 +18,7 @@ import { currentStage } from "../repair";
 import { deleteProbes, hasProbes, reissueSteps, sourceOf } from "../sources";
 import type { Trust } from "../x509";
 import { copyOldServerCert, heldStep, keepsOldServerCert, refreshReleased, servesOldServerCert } from "./held-server";
+import { mountsOtherSecrets } from "./mounts";
 
 /** Deletes the test certificates that a killed update left behind. */
 export const deleteTestCertificates: KubeAction = {
@@ -150,6 +151,8 @@ export async function mustAwaitNewCertificates(
 ): Promise<boolean> {
   const { spec } = update.request;
   if (!spec.tls || !hasTlsMembers((await update.look()).observation)) return false;
+  // Members that an interrupted update has left on other Secrets get the new certificates by their restart.
+  if (!drops && (await mountsOtherSecrets((await update.look()).observation))) return false;
   const operation = classify(update.previous, spec);
   // If adding TLS was interrupted and continues with another issuer, some members still serve certificates from the
   // first issuer.

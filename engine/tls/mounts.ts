@@ -1,3 +1,4 @@
+import { heldSecretName } from "../../config";
 import { FOREIGN_TEMPLATE, type MemberTls, TEMPLATE_HASH, TRUST_REVISION } from "../../manifests";
 import { hasMaterial } from "../action";
 import { canUsePlaceholders, movedSecrets } from "../certificates";
@@ -36,6 +37,16 @@ export async function mountsFor(observation: Observation, { pem = "" }: Trust): 
 /** Whether every member mounts the spec's Secrets. A pod's template determines which Secrets it mounts. */
 export function mountsSpecSecrets(observation: Observation): boolean {
   return movedSecrets(observation).length === 0 && runsTemplate(observation);
+}
+
+/** Whether some member still mounts a Secret that has left the template, other than the copy of the server certificate. */
+export async function mountsOtherSecrets(observation: Observation): Promise<boolean> {
+  if (runsTemplate(observation)) return false;
+  const { cluster, pods, liveTls } = observation;
+  const known = [heldSecretName(cluster.spec), ...(liveTls?.certificates ?? []).map(({ secretName }) => secretName)];
+  const names = pods.map(({ name }) => name);
+  const mounted = (await cluster.platform.certificates.mounted?.(cluster.spec, names)) ?? [];
+  return mounted.some(([secretName]) => !known.includes(secretName));
 }
 
 export function runsTemplate({ workload, pods }: Observation): boolean {

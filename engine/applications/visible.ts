@@ -1,18 +1,18 @@
-import { type EtcdSpec, heldSecretName, type LeafSpec, ownCertificates, trustBundleName } from "../../config";
+import { type EtcdSpec, heldSecretName, type LeafSpec, ownCertificates, roleOf, trustBundleName } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { endpointReader } from "./addresses";
 import type { Endpoint } from "./endpoints";
 import { readFiles } from "./loaded";
 import { type PodSpec, referencesOf, workloadOf } from "./references";
-import { createdAt, declaredWorkloads, readPods } from "./workloads";
+import { createdAt, declaredWorkloads, isWorkload, readPods } from "./workloads";
 
 /** A pod in the namespace, and what its spec shows about how it connects. */
 export interface VisibleClient {
   /** Such as `deployment/storefront`. */
   ref: string;
   createdAt: number;
-  /** The certificates, from the previous and the current spec, whose Secrets it reads. */
+  /** The certificates, from earlier specs and the current one, whose Secrets it reads. */
   leaves: LeafSpec[];
   /** The `leaves` whose Secrets are not in the current spec. */
   orphans: LeafSpec[];
@@ -24,19 +24,21 @@ export interface VisibleClient {
   secrets: string[];
   /** Whether it gets new files in time: the update restarts it, or it reloads them. */
   keepsUp: boolean;
+  /** Whether an update would restart it for a new CA if it were in `tls.clients[].restart`. */
+  isRestartable: boolean;
 }
 
 /** Excludes the cluster's own pods. `servedNames` are the names in the current server certificate. */
 export async function readVisibleClients(
   cluster: KubeCluster,
-  previous: EtcdSpec | undefined,
+  earlier: EtcdSpec[],
   servedNames: string[] = [],
 ): Promise<VisibleClient[]> {
   const { spec } = cluster;
   const current = ownCertificates(spec.tls);
-  const gone = ownCertificates(previous?.tls).filter(
-    (old) => !current.some((each) => each.secretName === old.secretName),
-  );
+  const gone = earlier
+    .flatMap(({ tls }) => ownCertificates(tls))
+    .filter((old) => !current.some((each) => each.secretName === old.secretName));
   const restarted = declaredWorkloads(spec).map(({ ref }) => ref);
   const readEndpoints = endpointReader(cluster, [...current, ...gone], servedNames);
   return (await readPods(cluster))
@@ -47,8 +49,10 @@ export async function readVisibleClients(
       const isRead = ({ secretName }: LeafSpec): boolean => secrets.includes(secretName);
       const [leaves, orphans] = [[...current, ...gone].filter(isRead), gone.filter(isRead)];
       const readsBundle = configMaps.includes(trustBundleName(spec));
+      const isRestartable = isWorkload(ref) && (readsBundle || leaves.some(({ alias }) => roleOf(alias) === "client"));
       const keepsUp =
-        orphans.length === 0 && (restarted.includes(ref) || (readsBundle && reloads(spec, podSpec, leaves)));
+        orphans.length === 0 &&
+        ((isRestartable && restarted.includes(ref)) || (readsBundle && reloads(spec, podSpec, leaves)));
       return {
         ref,
         createdAt: createdAt(pod),
@@ -59,6 +63,7 @@ export async function readVisibleClients(
         labels: pod.metadata.labels ?? {},
         secrets,
         keepsUp,
+        isRestartable,
       };
     });
 }

@@ -7,6 +7,11 @@ import { isFinished, type PodSpec, readsKey, referencesOf, workloadOf } from "./
 
 const KINDS: Record<string, string> = { deployment: "Deployment", statefulset: "StatefulSet", daemonset: "DaemonSet" };
 
+/** Whether `tls.clients[].restart` accepts this kind, unlike that of a Job or a single pod. */
+export function isWorkload(ref: string): boolean {
+  return ref.split("/")[0]! in KINDS;
+}
+
 /** An entry of `tls.clients[].restart`. */
 export interface Declared {
   /** Such as `deployment/storefront`. */

@@ -1,24 +1,16 @@
 import type { X509Certificate } from "node:crypto";
-import {
-  certificateOf,
-  certificateSource,
-  classify,
-  type EtcdSpec,
-  keyName,
-  leafPath,
-  ownCertificates,
-  qualifiedClientName,
-} from "../../config";
+import { classify, type EtcdSpec, keyName, qualifiedClientName } from "../../config";
 import { allowedNamesOf, finalStage, stageOf } from "../../manifests";
 import type { Planning } from "../action";
 import { startedWithNewFiles, type VisibleClient } from "../applications";
 import { isOnKubernetes, type Observation } from "../cluster";
-import { replacesServerCa, servesOldServerCert } from "../tls";
+import { changesSource, keepsOldServerCert, replacesServerCa, servesOldServerCert } from "../tls";
 import { casNotIn, certificatesBeyond, certificatesOf, describeOldCas, inOneLine, type Trust } from "../x509";
-import { type Cause, usesOurFiles, usesPlaintext, usesTls } from "./narrowing/cause";
+import { type Cause, cannotPause, usesOurFiles, usesPlaintext, usesTls } from "./narrowing/cause";
 import { givenUserCauses, type Handed, readServerChange, serverCauses } from "./narrowing/certificates";
 import { networkCauses } from "./narrowing/network";
 import { flagCauses, protocolCauses } from "./narrowing/protocol";
+import { secretCauses } from "./narrowing/secrets";
 import { userCauses } from "./narrowing/users";
 
 /** The final trust bundle; undefined if a preview cannot know it. */
@@ -36,7 +28,7 @@ export async function findCauses(planning: Planning, trust: ComingTrust, handed:
     previous,
     request: { spec },
   } = planning;
-  const { observation } = await planning.live();
+  const [{ observation }, pauses] = await Promise.all([planning.live(), willPause(planning, trust)]);
   if (!observation.workload || planning.review.ends) return { causes: [] };
   const scheme = schemeCauses(observation, spec);
   const servesTls = observation.pods.some(({ annotations }) => (stageOf(annotations)?.client ?? "plain") !== "plain");
@@ -49,10 +41,12 @@ export async function findCauses(planning: Planning, trust: ComingTrust, handed:
     : [];
   if (!spec.tls || !observation.liveTls) return { causes: [...scheme, ...others] };
   const old = previousSpec(planning);
-  const [ca, server, user] = await Promise.all([
-    spec.tls.pauseCAChange ? [] : caCauses(planning, trust),
+  const changesCa = trust ? await replacesServerCa(planning, trust) : classify(previous, spec).issuerChanged;
+  const [ca, server, user, secrets] = await Promise.all([
+    pauses ? [] : caCauses(planning, trust),
     servesTls ? readServerChange(observation, old, spec, handed) : undefined,
     givenUserCauses(observation, spec, handed),
+    secretCauses(planning, earlierSpecs(planning), { pauses, changesCa }),
   ]);
   const causes = [
     ...scheme,
@@ -63,10 +57,16 @@ export async function findCauses(planning: Planning, trust: ComingTrust, handed:
     ...(server && !(await keepsServer(planning, trust)) ? serverCauses(server, old, spec) : []),
     ...(servesTls ? protocolCauses(observation, spec, server?.served.key) : []),
     ...user,
-    ...secretCauses(old, spec),
+    ...secrets,
     ...others,
   ];
   return { causes, servedNames: server?.served.names };
+}
+
+/** Whether the update really pauses. On Kubernetes, the plan of the first half shows that, unless the CA is unknown. */
+async function willPause(planning: Planning, trust: ComingTrust): Promise<boolean> {
+  if (!planning.request.spec.tls?.pauseCAChange) return false;
+  return !trust || !isOnKubernetes(planning.cluster) || keepsOldServerCert(planning);
 }
 
 /** A paused CA rotation keeps the old server certificate. The update that ends the pause compares old and new. */
@@ -78,9 +78,14 @@ async function keepsServer(planning: Planning, trust: ComingTrust): Promise<bool
   );
 }
 
-/** The spec whose Secrets pods may still use. A paused CA rotation keeps the Secrets from before the pause. */
-export function previousSpec({ previous, request: { spec, formerTls } }: Planning): EtcdSpec | undefined {
+/** The spec that clients may still follow. During a paused CA rotation, that is the one from before the pause. */
+function previousSpec({ previous, request: { spec, formerTls } }: Planning): EtcdSpec | undefined {
   return previous && formerTls && !spec.tls?.pauseCAChange ? { ...previous, tls: formerTls } : previous;
+}
+
+/** The specs whose Secrets pods may use. At the end of a pause, some pods have moved and some have not. */
+export function earlierSpecs(planning: Planning): EtcdSpec[] {
+  return [...new Set([previousSpec(planning), planning.previous])].filter((each) => each !== undefined);
 }
 
 function keepsOldFiles(client: VisibleClient): boolean {
@@ -124,7 +129,10 @@ async function caCauses(planning: Planning, trust: ComingTrust): Promise<Cause[]
   const [added, dropped] = [casNotIn(trust, bundle), casNotIn(bundle, trust)];
   const isIdle = added.length + dropped.length === 0 && !planning.parts.some(({ steps }) => steps?.length);
   if (isIdle && !servesOldServerCert(observation)) return [];
-  if (!(await replacesServerCa(planning, trust))) return droppedCas(planning, bundle, trust);
+  const isPauseSet = planning.request.spec.tls!.pauseCAChange;
+  // The key keeps every CA in the trust bundle, even if members do not keep their server certificate.
+  if (!(await replacesServerCa(planning, trust))) return isPauseSet ? [] : droppedCas(planning, bundle, trust);
+  if (isPauseSet) return [{ ...newCa(planning), ...cannotPause("give them the new CA and their new certificate") }];
   if (added.length > 0 || !(servesOldServerCert(observation) || previous?.tls?.pauseCAChange)) return [newCa(planning)];
   return [
     {
@@ -163,7 +171,10 @@ function newCa({ previous, request: { spec } }: Planning): Cause {
     change: "the CA changes",
     victims: "clients that neither restart nor reload their certificates",
     fix,
-    fixForPods: canRestart ? `list the workloads in \`${keyName("tls.clients")}[].restart\`, or ${fix}` : undefined,
+    fixForPods: (hit) =>
+      canRestart && hit.every(({ isRestartable }) => isRestartable)
+        ? `list the workloads in \`${keyName("tls.clients")}[].restart\`, or ${fix}`
+        : undefined,
     hits: keepsOldFiles,
   };
 }
@@ -244,7 +255,8 @@ function nameCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
       change: isNew ? "members start checking client names" : `members stop admitting ${gone.join(", ")}`,
       victims: "clients whose certificate has no allowed name",
       fix,
-      fixForPods: tls!.secrets ? undefined : `${fix}, or first give them certificates of \`${keyName("tls.clients")}\``,
+      fixForPods: () =>
+        tls!.secrets ? undefined : `${fix}, or first give them certificates of \`${keyName("tls.clients")}\``,
       hits: async (client) =>
         (await lacksOurCertificate(client)) ||
         lacksName(client) ||
@@ -252,32 +264,4 @@ function nameCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
       isUncertain: true,
     },
   ];
-}
-
-function secretCauses(previous: EtcdSpec | undefined, spec: EtcdSpec): Cause[] {
-  const kept = ownCertificates(spec.tls).map(({ secretName }) => secretName);
-  return ownCertificates(previous?.tls).flatMap(({ alias, secretName }): Cause[] => {
-    const later = certificateOf(spec.tls, alias)?.secretName;
-    // The pause gives pods time to move to the new source's Secrets.
-    const moves = later !== undefined && changesSource(previous, spec);
-    if (kept.includes(secretName) || (moves && spec.tls?.pauseCAChange)) return [];
-    const entry = keyName(leafPath(alias));
-    const keep = later ? `set \`${entry}.secretName: ${secretName}\`` : `keep \`${entry}\``;
-    return [
-      {
-        kind: `secret/${secretName}`,
-        change: `Secret ${secretName} is deleted`,
-        victims: `pods that need Secret ${secretName} at their next start`,
-        fix: moves
-          ? `set \`${keyName("tls.pauseCAChange")}: true\` and move them to Secret ${later}`
-          : `${keep} as long as they use it`,
-        hits: ({ orphans }) => orphans.some((each) => each.secretName === secretName),
-        isOnlyForPods: true,
-      },
-    ];
-  });
-}
-
-function changesSource(previous: EtcdSpec | undefined, { tls }: EtcdSpec): boolean {
-  return previous?.tls !== undefined && certificateSource(previous.tls) !== certificateSource(tls!);
 }

@@ -2,7 +2,7 @@ import type { Planning } from "../action";
 import { readVisibleClients } from "../applications";
 import { isOnKubernetes } from "../cluster";
 import type { Lockout } from "../plan";
-import { type ComingTrust, findCauses, previousSpec } from "./lockout-causes";
+import { type ComingTrust, earlierSpecs, findCauses } from "./lockout-causes";
 import { type Cause, cannotTell } from "./narrowing/cause";
 import type { Handed } from "./narrowing/certificates";
 
@@ -17,14 +17,16 @@ export async function findLockouts(
   const { cluster } = planning;
   const { causes, servedNames } = await findCauses(planning, trust, handed);
   if (causes.length === 0) return {};
-  const clients = isOnKubernetes(cluster) ? await readVisibleClients(cluster, previousSpec(planning), servedNames) : [];
+  const clients = isOnKubernetes(cluster) ? await readVisibleClients(cluster, earlierSpecs(planning), servedNames) : [];
   const lockouts: Lockout[] = [];
   const isAlone = causes.every(({ onlyIf, isOnlyForPods }) => onlyIf || isOnlyForPods);
   for (const cause of causes) {
     const areHit = await Promise.all(clients.map(cause.hits));
-    const workloads = [...new Set(clients.filter((_, index) => areHit[index]).map(({ ref }) => ref))].sort();
+    const hit = clients.filter((_, index) => areHit[index]);
+    const workloads = [...new Set(hit.map(({ ref }) => ref))].sort();
     if (workloads.length === 0 && cause.isOnlyForPods) continue;
-    const warning = cause.onlyIf ? undefined : warningOf(cause, workloads, isOnKubernetes(cluster));
+    const fix = (hit.length > 0 && cause.fixForPods?.(hit)) || cause.fix;
+    const warning = cause.onlyIf ? undefined : warningOf({ ...cause, fix }, workloads, isOnKubernetes(cluster));
     lockouts.push({
       kind: cause.kind,
       workloads,
@@ -42,11 +44,7 @@ function summaryOf({ victims, summary, isUncertain, onlyIf }: Cause, workloads: 
   return `${victims} ${isUncertain ? "may " : ""}lose access${workloads.length > 0 ? `, including ${workloads.join(", ")}` : ""}`;
 }
 
-function warningOf(
-  { change, victims, fix, fixForPods, isUncertain, hits }: Cause,
-  workloads: string[],
-  seesPods: boolean,
-): string {
+function warningOf({ change, victims, fix, isUncertain, hits }: Cause, workloads: string[], seesPods: boolean): string {
   if (workloads.length === 0) {
     const inPods =
       hits === cannotTell
@@ -57,5 +55,5 @@ function warningOf(
   }
   const more = workloads.length - MAX_NAMES;
   const names = workloads.slice(0, MAX_NAMES).join(", ") + (more > 0 ? ` and ${more} more` : "");
-  return `${names} ${isUncertain ? "may" : "will"} lose access: ${change}, which cuts off ${victims}. The preview cannot see other clients. To prevent this, ${fixForPods ?? fix}`;
+  return `${names} ${isUncertain ? "may" : "will"} lose access: ${change}, which cuts off ${victims}. The preview cannot see other clients. To prevent this, ${fix}`;
 }

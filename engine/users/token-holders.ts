@@ -52,7 +52,7 @@ function knows(spec: EtcdSpec, user: string): boolean {
 /** Whether an application reads the Secret of the update's own user. */
 async function isShared(cluster: KubeCluster, secretName: string): Promise<boolean> {
   const oldMembers = `statefulset/${cluster.spec.migrate?.statefulSet}`;
-  const clients = await readVisibleClients(cluster, undefined);
+  const clients = await readVisibleClients(cluster, []);
   return clients.some(({ ref, secrets }) => ref !== oldMembers && secrets.includes(secretName));
 }
 

@@ -1,3 +1,4 @@
+import { keyName } from "../../../config";
 import type { VisibleClient } from "../../applications";
 
 /** A change that locks some clients out. The text fields are clauses of the warning. */
@@ -15,8 +16,8 @@ export interface Cause {
   /** Replaces the default summary in the plan, which says that the victims lose access. */
   summary?: string;
   fix: string;
-  /** A better fix, if there is one, for pods in the namespace. */
-  fixForPods?: string | undefined;
+  /** A better fix, if there is one, for these pods in the namespace. */
+  fixForPods?: ((hit: VisibleClient[]) => string | undefined) | undefined;
   hits(client: VisibleClient): boolean | Promise<boolean>;
   /** Whether a pod that `hits` matches might still keep its access. */
   isUncertain?: boolean;
@@ -48,4 +49,12 @@ export async function isClient(client: VisibleClient): Promise<boolean> {
  */
 export function cannotTell(): boolean {
   return false;
+}
+
+/** Replaces the advice to pause if the key is set already, and has no effect. */
+export function cannotPause(fix: string): Pick<Cause, "fix" | "fixForPods"> {
+  return {
+    fix: `${fix}: this update cannot pause, despite \`${keyName("tls.pauseCAChange")}\``,
+    fixForPods: undefined,
+  };
 }

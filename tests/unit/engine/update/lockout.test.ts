@@ -41,7 +41,14 @@ test.each<[string, EtcdSpec, EtcdSpec, string, string]>([
   ["full names only", tls(), tls({ qualifiedNamesOnly: true }), "plain", "https://db.data.svc.cluster.local:2379"],
   ["ending alsoPlaintext", client({ alsoPlaintext: true }), tls(), "plain", "alsoPlaintext: true"],
   ["removing TLS", tls(), plainSpec(), "foreign modern orders pinned", "alsoPlaintext: true"],
-  ["another CA", tls(), tls({}, "ca-b"), "foreign orders pinned", "clients[].restart"],
+  // `restart` accepts no single pods.
+  [
+    "another CA",
+    tls(),
+    tls({}, "ca-b"),
+    "foreign orders pinned",
+    "To prevent this, set `etcd:tls.pauseCAChange: true`",
+  ],
   ["another source", tls(), ownCa(), "foreign modern orders pinned", "pauseCAChange: true"],
   ["a CA that leaves", tls({ trustedCAs: [{ pem: authority("x").certificate }] }), tls(), "foreign", "trustedCAs"],
   ["required certificates", client({ auth: "none" }), tls(), "foreign", "auth: none"],

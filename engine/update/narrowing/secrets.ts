@@ -1,0 +1,69 @@
+import { certificateOf, type EtcdSpec, keyName, leafPath, ownCertificates, trustBundleName } from "../../../config";
+import type { Planning } from "../../action";
+import { type EarlierSecret, earlierSecrets } from "../../certificates";
+import { isOnKubernetes } from "../../cluster";
+import { changesSource } from "../../tls";
+import { type Cause, cannotPause } from "./cause";
+
+interface Coming {
+  /** Whether members keep their server certificate after the update. */
+  pauses: boolean;
+  changesCa: boolean;
+}
+
+/** Lockouts from Secrets that the update deletes, or that lack a CA. `specs` are those that pods may still follow. */
+export async function secretCauses(
+  planning: Planning,
+  specs: EtcdSpec[],
+  { pauses, changesCa }: Coming,
+): Promise<Cause[]> {
+  const { cluster } = planning;
+  const { spec, hidesSecrets } = planning.request;
+  const current = ownCertificates(spec.tls);
+  const declared = specs.flatMap((each) =>
+    ownCertificates(each.tls).map(({ alias, secretName }) => ({ alias, secretName, moves: changesSource(each, spec) })),
+  );
+  const left = hidesSecrets || !isOnKubernetes(cluster) ? [] : await earlierSecrets(cluster);
+  // The pause gives pods time to move to the new source's Secrets. The update that ends it warns again.
+  const going = pauses ? declared.filter(({ moves }) => !moves) : [...declared, ...left];
+  const deleted = going.filter(
+    (secret) => [...current, ...going].find(({ secretName }) => secretName === secret.secretName) === secret,
+  );
+  return [
+    ...deleted.map((each) => deletedSecret(each, spec)),
+    ...(changesCa ? [membersSecretCause(spec, [...current, ...declared, ...left])] : []),
+  ];
+}
+
+function deletedSecret({ alias, secretName, moves }: EarlierSecret, spec: EtcdSpec): Cause {
+  const later = certificateOf(spec.tls, alias)?.secretName;
+  const entry = keyName(leafPath(alias));
+  const keep = later ? `set \`${entry}.secretName: ${secretName}\`` : `keep \`${entry}\``;
+  const move = `move them to ${later ? `Secret ${later}` : "another certificate"}`;
+  return {
+    kind: `secret/${secretName}`,
+    change: `Secret ${secretName} is deleted`,
+    victims: `pods that need Secret ${secretName} at their next start`,
+    // No entry of another source can keep this Secret.
+    fix: moves ? `set \`${keyName("tls.pauseCAChange")}: true\` and ${move}` : `${keep} as long as they use it`,
+    ...(moves && spec.tls!.pauseCAChange && cannotPause(move)),
+    hits: ({ secrets }) => secrets.includes(secretName),
+    isOnlyForPods: true,
+  };
+}
+
+/** For a change of the CA. The members' Secrets never have both CAs, so neither a pause nor a restart helps. */
+function membersSecretCause(spec: EtcdSpec, known: Omit<EarlierSecret, "moves">[]): Cause {
+  return {
+    kind: "secret/members",
+    change: "the members' Secrets get the new CA before members serve its certificate",
+    victims: "pods that read their CA from a Secret of the members",
+    fix: `let them read their CAs from ConfigMap ${trustBundleName(spec)} first, in an update without this change`,
+    hits({ readsBundle, secrets }) {
+      const read = known.filter(({ secretName }) => secrets.includes(secretName));
+      return !readsBundle && read.length > 0 && read.every(({ alias }) => alias === "server" || alias === "peer");
+    },
+    isUncertain: true,
+    isOnlyForPods: true,
+  };
+}

@@ -1,5 +1,5 @@
 import type { X509Certificate } from "node:crypto";
-import { classify, type EtcdSpec, keyName, qualifiedClientName } from "../../config";
+import { classify, type EtcdSpec, keyName, qualifiedClientName, roleOf } from "../../config";
 import { allowedNamesOf, finalStage, stageOf } from "../../manifests";
 import type { Planning } from "../action";
 import { startedWithNewFiles, type VisibleClient } from "../applications";
@@ -90,6 +90,12 @@ export function earlierSpecs(planning: Planning): EtcdSpec[] {
 
 function keepsOldFiles(client: VisibleClient): boolean {
   return usesOurFiles(client) && !client.keepsUp;
+}
+
+/** While the server keeps its CA, only a new client certificate makes an update restart a workload. */
+function keepsOldCertificate(client: VisibleClient): boolean {
+  const roles = client.leaves.map(({ alias }) => roleOf(alias));
+  return keepsOldFiles(client) || (roles.length > 0 && !roles.includes("client"));
 }
 
 /** The client may still have a certificate from elsewhere, which the preview does not read. */
@@ -200,7 +206,7 @@ function droppedCas({ cluster, previous }: Planning, bundle: Trust | undefined, 
       change: `members stop trusting ${cas}`,
       victims: `clients with certificates from ${cas}`,
       fix: `${keep} until they have other certificates`,
-      hits: wasListed ? lacksOurCertificate : keepsOldFiles,
+      hits: wasListed ? lacksOurCertificate : keepsOldCertificate,
       isUncertain: true,
     },
   ];

@@ -51,7 +51,7 @@ export class Application {
     secretName: string,
     private readonly replicas = 2,
     /** Whether it takes `ca.crt` from the Secret of its certificate instead. */
-    private readonly readsCaFile = false,
+    public readsCaFile = false,
   ) {
     this.mount(secretName);
   }

@@ -52,6 +52,8 @@ export class CertManager {
   readonly issuers = new Map<string, Issuer>();
   /** The newest CertificateRequest of each Certificate. */
   readonly requests = new Map<string, KubeObject>();
+  /** Whether it runs with `--enable-certificate-owner-ref`. */
+  ownsSecrets = false;
   /** How many of the next issues fail. */
   failures = 0;
   /** How often it has failed to issue. */
@@ -203,10 +205,23 @@ export class CertManager {
       "cert-manager.io/issuer-kind": spec.issuerRef.kind,
     };
     const { namespace = "" } = certificate.metadata;
-    const metadata = { name: spec.secretName, namespace, ...spec.secretTemplate, annotations };
+    const metadata = {
+      name: spec.secretName,
+      namespace,
+      ...spec.secretTemplate,
+      annotations,
+      ...this.ownersOf(certificate),
+    };
     if ((issuer.rekeyedAt ?? -1) >= askedAt) this.unattended.add(leaf.certificate);
     this.write({ apiVersion: "v1", kind: "Secret", metadata }, { ...leaf, ca: givenCa(from.certificate, habits) });
     this.later(() => this.ready(name));
+  }
+
+  /** References of other field managers stay. */
+  private ownersOf({ apiVersion, kind, metadata: { name }, spec }: CertificateObject) {
+    const live = this.secrets.get(spec.secretName)?.object.metadata.ownerReferences ?? [];
+    const own = { apiVersion, kind, name, uid: `certificate-${name}`, controller: true };
+    return this.ownsSecrets && { ownerReferences: [own, ...live.filter((each) => each.kind !== kind)] };
   }
 
   /** Server-side apply by somebody else. cert-manager takes back what one of its Certificates names. */

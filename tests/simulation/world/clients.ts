@@ -1,7 +1,7 @@
 import { certificateOf, type EtcdSpec, trustBundleName } from "../../../config";
 import type { KubeObject } from "../../../manifests";
 import { Application, type ClientFiles, type ClientPod, kindOf, type Shape } from "./application";
-import { accepts } from "./leaves";
+import { refusals } from "./client-promise";
 import { bundleOf } from "./pods";
 import type { World } from "./world";
 
@@ -10,6 +10,8 @@ export class Clients {
   applications: Application[] = [];
   /** A client that no update can restart. */
   outside: ClientFiles | undefined;
+  /** Whether a preview has warned that this application may stop working. */
+  excuses: (application: Application) => boolean = () => false;
   private judged: unknown[] = [];
 
   constructor(private readonly world: World) {}
@@ -56,21 +58,14 @@ export class Clients {
   newRefusals(): string[] {
     if (this.applications.length === 0 && !this.outside) return [];
     const { raft } = this.world;
-    const now = this.world.now();
     // No update can see what a kubelet has given to a new pod.
-    const pods = this.pods.flatMap(({ pod }) => (pod.isMisled ? [] : [{ name: pod.name, files: pod.process }]));
+    const pods = this.pods.flatMap(({ application, pod }) =>
+      pod.isMisled || this.excuses(application) ? [] : [{ name: pod.name, files: pod.process }],
+    );
     const clients = [...pods, { name: "the outside client", files: this.outside }];
     const state = [raft.topology, ...clients.map(({ files }) => files)];
     if (state.every((part, index) => part === this.judged[index])) return [];
     this.judged = state;
-    return raft.members.flatMap((member) =>
-      clients.flatMap(({ name, files }) => {
-        const { process } = member;
-        if (!files || !process) return [];
-        if (!accepts(process.trust, files.leaf, now)) return `${member.name} refuses the certificate of ${name}`;
-        const isTrusted = accepts(files.bundle, process.serverLeaf(), now);
-        return isTrusted ? [] : `${name} refuses the certificate of ${member.name}`;
-      }),
-    );
+    return clients.flatMap(({ name, files }) => (files ? refusals(this.world, name, files) : []));
   }
 }

@@ -13,6 +13,7 @@ import type { CertificateObject } from "./cert-manager";
 import { assertConventions, patchedMetadata } from "./conventions";
 import { frozen } from "./frozen";
 import { OLD } from "./old-set";
+import { addOwners, garbage } from "./owners";
 import { configMapsOf, livePod, podObject, secretsOf } from "./pods";
 import type { World } from "./world";
 
@@ -68,6 +69,7 @@ export class SimulatedKube implements KubePort {
     if (application) application.patch(object);
     else if (options.fieldManager === "pulumi-etcd-instance") this.annotate(object);
     else if (options.fieldManager === "pulumi-etcd-trust") this.world.certManager.applyCaFile(object);
+    else if (options.fieldManager === "pulumi-etcd-owners") addOwners(this.world, object);
     else if (options.fieldManager === "pulumi-etcd-replacement")
       this.world.workload!.record(options.fieldManager, object);
     else if (options.fieldManager === "pulumi-etcd-migration") this.migrate(options.fieldManager, object);
@@ -110,7 +112,8 @@ export class SimulatedKube implements KubePort {
     const metadata = earlier
       ? { ...object.metadata, annotations: { ...earlier, ...object.metadata.annotations } }
       : object.metadata;
-    configMaps.set(object.metadata.name, frozen({ ...object, metadata }));
+    const uid = this.world.certManager.ownsSecrets && { uid: `configmap-${metadata.name}` };
+    configMaps.set(object.metadata.name, frozen({ ...object, metadata: { ...metadata, ...uid } }));
   }
 
   /** What another field manager applies adds to the object that is there. */
@@ -244,6 +247,10 @@ export class SimulatedKube implements KubePort {
     else if (kind === "PersistentVolumeClaim") this.world.volumes.deleteClaim(name);
     else if (kind === this.world.workload?.object.kind && this.world.replicas === 0) this.world.workload = undefined;
     else throw new Error(`the engine must not delete a ${kind}`);
+    for (const secret of garbage(this.world)) {
+      this.events.deleting("Secret", secret);
+      certManager.deleteSecret(secret);
+    }
   }
 
   async evict(_namespace: string, name: string, uid: string) {

@@ -72,3 +72,8 @@ function decode(base64: string): string {
 export function showsCertificates(spec: EtcdSpec): boolean {
   return finalStage(spec).client === "tls" && spec.tls?.client.auth === "required";
 }
+
+/** The command that deletes an etcd user, for messages. */
+export function deleteUserCommand(name: string): string {
+  return `\`etcdctl user delete ${quote(name)}\``;
+}

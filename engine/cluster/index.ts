@@ -11,7 +11,15 @@ export { CALL_DEADLINE_MS, Cluster, type HostsCluster, isOnHosts, isOnKubernetes
 export { contains } from "./contains";
 export { blamedIn, CORRUPT, type Corruption, corruptionText, readCorruption } from "./corruption";
 export { isBeingDeleted } from "./deletion";
-export { AUTH_PATH, makeSecret, ROOT, readUser, readVersionedUser, showsCertificates } from "./etcd-user";
+export {
+  AUTH_PATH,
+  deleteUserCommand,
+  makeSecret,
+  ROOT,
+  readUser,
+  readVersionedUser,
+  showsCertificates,
+} from "./etcd-user";
 export { eventsOf } from "./events";
 export { belongsToOtherInstance, instanceOf, markInstance } from "./instances";
 export { Journal, type RestartRecord, type UpdateRecord } from "./journal";

@@ -1,6 +1,5 @@
 import { type EtcdSpec, keyName } from "../../config";
-import { quote } from "../../manifests";
-import { FatalError, type KubeCluster, observe } from "../cluster";
+import { deleteUserCommand, FatalError, type KubeCluster, observe } from "../cluster";
 import type { AccountChange } from "../ports";
 import { checkPassword } from "./password-check";
 
@@ -23,7 +22,7 @@ export async function verifyEnabled(
     if ((await checkPassword(observation, { name, password })) === "impossible") names.push(name);
   if (names.length === 0) return;
   await change({ kind: "disable" });
-  const commands = names.map((name) => `\`etcdctl user delete ${quote(name)}\``).join(", ");
+  const commands = names.map(deleteUserCommand).join(", ");
   throw new FatalError(
     "ETCD_AUTH_FAILED",
     `authentication stays off, because ${names.join(", ")} could not sign in: etcd accepts no password for a user that was created without one. Run ${commands} and update again, which creates ${keyName("auth.users")} with their passwords`,

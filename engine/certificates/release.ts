@@ -17,33 +17,32 @@ export interface CertificateSecret {
   instance?: string;
 }
 
-/** Throws if the Secret exists already and is not for this certificate, or if another Certificate writes it. */
+/** Throws if the Secret exists already and is not for this certificate: the update would overwrite it. */
 export async function claimSecret(ports: KubePorts, claimed: CertificateSecret): Promise<void> {
   const { namespace, secretName, certificateName } = claimed;
   const secret = await ports.kube.get("v1", "Secret", namespace, secretName);
-  if (secret && madeFor(secret) === certificateName) return;
+  if (!secret || madeFor(secret) === certificateName) return;
   const writers = await otherWriters(ports, claimed, secret);
-  if (!secret && writers.length === 0) return;
-  const found = secret
-    ? `already exists and was not created for the certificate ${certificateName}; the update would overwrite it`
-    : `is not free for the certificate ${certificateName}`;
   const rename = `Name another Secret in ${keyName("tls.certificates")}[].secretName or ${keyName("tls.clients")}[].secretName`;
   const others = writers.map((name) => `Certificate ${namespace}/${name}`).join(" and ");
   const fix = others
     ? `cert-manager writes it for ${others}, and recreates it if it is deleted. ${rename}, or remove ${others} and then the Secret`
     : `${rename}, or delete this one`;
-  throw new CodedError("ETCD_NAME_IN_USE", `Secret ${namespace}/${secretName} ${found}. ${fix}`);
+  throw new CodedError(
+    "ETCD_NAME_IN_USE",
+    `Secret ${namespace}/${secretName} already exists and was not created for the certificate ${certificateName}; the update would overwrite it. ${fix}`,
+  );
 }
 
 /** The names of the other Certificates that have this Secret in their spec. */
 async function otherWriters(
   { kube }: KubePorts,
   { namespace, secretName, certificateName }: CertificateSecret,
-  secret: KubeObject | undefined,
+  secret: KubeObject,
 ): Promise<string[]> {
   const all = await kube.list(CERT_MANAGER, "Certificate", namespace).catch(tolerate("forbidden", "not-found"));
-  // A cluster without cert-manager's certificates needs no permission for Certificates.
-  if (!all) return [secret?.metadata.annotations?.[ISSUED_FOR] || []].flat();
+  // Only cert-manager as a source needs that permission. The annotation names the last writer.
+  if (!all) return [secret.metadata.annotations?.[ISSUED_FOR] || []].flat();
   return all
     .filter((each) => writes(each, secretName))
     .map(({ metadata }) => metadata.name)

@@ -47,16 +47,16 @@ describe("a Secret's name can be used for a certificate only if the Secret is", 
     else await expect(claim).rejects.toThrow("Secret data/db-peer-cert already exists and was not created for");
   });
 
-  test.each([true, false])("not one that another Certificate writes (it exists: %s)", async (exists) => {
+  test("not one that another Certificate writes, which the error names", async () => {
     const scenario = await Scenario.settled(plainSpec(3));
     const { certificates, secrets } = scenario.world.certManager;
     const claim = () => scenario.faults.run((ports) => claimSecret(ports, secret));
     // The annotation may be of an earlier Certificate.
-    if (exists) orphan(scenario, "earlier");
+    orphan(scenario, "earlier");
     certificates.set("web", { metadata: { name: "web" }, spec: { secretName: secret.secretName } });
     await expect(claim()).rejects.toThrow("or remove Certificate data/web and then the Secret");
     certificates.delete("web");
-    if (exists) await expect(claim()).rejects.toThrow("or delete this one");
+    await expect(claim()).rejects.toThrow("or delete this one");
     secrets.delete(secret.secretName);
     await claim();
   });

@@ -24,6 +24,7 @@ const APPLIED = [
 export interface LockedObjects {
   readonly lock: Lock;
   put(objects: KubeObject[], change: string): Promise<void>;
+  restore(certificate: KubeObject, change: string): Promise<void>;
 }
 
 /** The engine's Kubernetes port. Writes to objects in the user's YAML go to the lock file instead of the cluster. */
@@ -35,7 +36,8 @@ export function gitOpsPort(kube: KubePort, spec: EtcdSpec, locked: LockedObjects
         return kube.apply(object, options);
       const change = changeOf(object, spec);
       if (change === undefined) return kube.apply(annotated<KubeObject>(object, NOT_PRUNED), options);
-      if (!options?.dryRun) await locked.put([object], change);
+      if (!options?.dryRun)
+        await (object.kind === "Certificate" ? locked.restore(object, change) : locked.put([object], change));
       return object;
     },
 

@@ -1,6 +1,6 @@
 import { type EtcdSpec, same } from "../../config";
 import { digestOf, forLock, type Lock } from "../../construct/lock";
-import { Cluster, FatalError, type KubeCluster, type KubePorts, tolerate } from "../../engine";
+import { Cluster, contains, DeadlineError, FatalError, type KubeCluster, type KubePorts, tolerate } from "../../engine";
 import { type KubeObject, objectKey, withResets } from "../../manifests";
 import { deleteRemoved, unapplied } from "./applied";
 import type { Operator } from "./ports";
@@ -43,6 +43,27 @@ export class Pipeline {
     if (same([...next.values()], this.objects)) return this.deliver(change, objects.map(objectKey));
     this.write([...next.values()], this.lock.outputs);
     await this.deliver(change);
+  }
+
+  /**
+   * Has the pipeline undo an edit of a Certificate, which leaves the lock's annotation as it is. The wait is limited,
+   * because the edit may be a patch.
+   */
+  async restore(certificate: KubeObject, change: string): Promise<void> {
+    const { apiVersion, kind, metadata, spec } = certificate;
+    const look = async (): Promise<{ done: undefined } | string> =>
+      contains((await this.cluster.get(apiVersion, kind, metadata.name))?.spec, spec)
+        ? { done: undefined }
+        : "it differs";
+    await this.put([certificate], change);
+    if ((await this.cluster.despiteOutage(look)) !== "it differs") return;
+    await this.awaitApplied(change, []);
+    await this.cluster.wait("ETCD_NOT_APPLIED", `${objectKey(certificate)} to be restored`, look).catch((error) => {
+      if (!(error instanceof DeadlineError)) throw error;
+      this.ports.report.warn?.(
+        `${objectKey(certificate)} still differs from the lock file. Apply your manifests again. If a patch changes its spec, set that in the config instead`,
+      );
+    });
   }
 
   /** Replaces all objects with these, and returns when the cluster has them. */

@@ -64,12 +64,13 @@ export async function update(
 
 /** The warnings follow the plan, where a terminal shows them next to the question. */
 async function showPlan(ports: UpdatePorts, spec: EtcdSpec, start: Start, isReadOnly: boolean): Promise<UpdatePlan> {
-  const reading = { lock: start.lock, put: () => Promise.reject(new Error("a preview must not write")) };
+  const refuse = (): Promise<never> => Promise.reject(new Error("a preview must not write"));
+  const reading = { lock: start.lock, put: refuse, restore: refuse };
   const warnings: string[] = [];
   const report = overriding(ports.report, { warn: (line) => void warnings.push(line) });
   const lines = objectLines(spec, start.objects);
   const own = { lines, hasWork: lines.length > 0 || !same(start.lock.spec, spec) };
-  const request = { spec, owner: GITOPS, state: start.record, isReadOnly, own };
+  const request = { spec, owner: GITOPS, state: start.record, isReadOnly, isFirst: start.lock.serial === 0, own };
   return previewUpdate({ ...forEngine(viewOf(ports), spec, reading), report }, request).finally(() => {
     for (const line of warnings) ports.report.warn(line);
   });

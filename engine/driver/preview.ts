@@ -1,4 +1,5 @@
 import {
+  accessAfter,
   CodedError,
   ConfigError,
   changedCaProblems,
@@ -25,6 +26,8 @@ import { reportStatus } from "./status";
 interface PreviewRequest extends WholeRequest {
   /** Whether the account may only read. */
   isReadOnly: boolean;
+  /** Whether the cluster was created without a plan, which would have said who can connect. */
+  isFirst: boolean;
   /** Whether the driver has work of its own, and the lines that describe it. */
   own: { hasWork: boolean; lines: string[] };
 }
@@ -46,6 +49,7 @@ export async function previewUpdate(given: DriverPorts, request: PreviewRequest)
   await assertOwnNames(cluster, previous);
   const { first, second } = await previewHalves(cluster, request);
   const summary = await reportPlan(cluster, joinHalves(first, second), { previous, isPreview: true });
+  if (request.isFirst) for (const line of accessAfter(undefined, previous).warnings) given.report.warn(line);
   given.report.plan(own.lines);
   const changesUsers =
     maintainsUsers(spec) && (await showUsers(cluster, request, { ...summary, tokens: second.tokens }));

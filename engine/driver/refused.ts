@@ -1,7 +1,18 @@
-import { certificateOf, type EtcdSpec, keyName, type LeafSpec, ownCertificates, same } from "../../config";
+import {
+  certificateName,
+  certificateOf,
+  type EtcdSpec,
+  keyName,
+  type LeafSpec,
+  ownCertificates,
+  same,
+  terms,
+} from "../../config";
+import { renderCertificates } from "../../manifests";
 import { gatewayFault, leafFault } from "../certificates";
 import { type Cluster, isOnKubernetes, readBundle } from "../cluster";
 import { tolerate } from "../ports";
+import { isEdited } from "../sources";
 import { type Notice, noticesOf } from "./notice";
 
 /**
@@ -33,15 +44,20 @@ async function judge(cluster: Cluster, spec: EtcdSpec, asked: LeafSpec): Promise
   // The plan has the steps for these, and the lifetimes have their own notices.
   if (fault && (fault.kind === "lifetime" || fault.kind === "untrusted")) return undefined;
   if (fault) {
-    const text = `${fault.why}. Open connections still work, but new ones fail. ${remedy(cluster.spec, asked)}`;
+    const text = `${fault.why}. Open connections still work, but new ones fail. ${await remedy(cluster, asked)}`;
     return { level: "outage", text };
   }
   const gateway = asked.alias === "server" ? gatewayFault(spec, material.certificate) : undefined;
   return gateway && { level: "warning", text: `the server certificate ${gateway.why}. ${gateway.fix}` };
 }
 
-function remedy({ tls }: EtcdSpec, { alias, issuerRef }: LeafSpec): string {
+async function remedy(cluster: Cluster, { alias, issuerRef }: LeafSpec): Promise<string> {
+  const { spec } = cluster;
+  const { tls } = spec;
   if (!issuerRef || !same(certificateOf(tls, alias)?.issuerRef, issuerRef))
     return "Restart no member yourself before this update has replaced it";
+  const rendered = renderCertificates(spec).find(({ metadata }) => metadata.name === certificateName(spec, alias));
+  if (rendered && isOnKubernetes(cluster) && (await isEdited(cluster, rendered)))
+    return `Restart no member. Somebody has changed its Certificate: run ${terms().update}, which restores it`;
   return `Restart no member. Correct the role or policy of ${issuerRef.kind} ${issuerRef.name}, or choose another source of certificates, and run an update, which has it reissued`;
 }

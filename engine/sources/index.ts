@@ -11,4 +11,4 @@ export { issuerPath, issuersOf } from "./issuers";
 export { deleteProbes, hasProbes, issueOnce } from "./probes";
 export type { LeafRequest } from "./source";
 export { sourceOf } from "./sources";
-export { reissueSteps } from "./sync";
+export { isEdited, reissueSteps } from "./sync";

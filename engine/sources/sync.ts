@@ -168,7 +168,7 @@ function renderedOf(spec: EtcdSpec, { alias }: LeafSpec): KubeObject | undefined
 }
 
 /** Whether a Certificate is missing, or differs in a field of the spec. Fields that others add are ignored. */
-async function isEdited(cluster: KubeCluster, rendered: KubeObject): Promise<boolean> {
+export async function isEdited(cluster: KubeCluster, rendered: KubeObject): Promise<boolean> {
   const live = await cluster.get(CERT_MANAGER, "Certificate", rendered.metadata.name);
   return !live || !contains(live.spec, rendered.spec);
 }

@@ -3,6 +3,7 @@ export { unlessHidden } from "./assumed-cas";
 export { discoverCas, restoreBundle, setBundle } from "./bundle";
 export { repairCaFiles, syncCaFiles, withCaFiles } from "./ca-files";
 export { restoreOldServerCert } from "./deleted-held";
+export { warnOfEndingCa } from "./ending-ca";
 export {
   changesSource,
   copyOldServerCert,

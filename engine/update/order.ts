@@ -44,6 +44,7 @@ import {
   setBundle,
   switchServerCert,
   syncCaFiles,
+  warnOfEndingCa,
   warnOfOldCa,
   withCaFiles,
   withMissingCas,
@@ -140,6 +141,7 @@ async function trustNewCa(update: Update): Promise<Trust | undefined> {
   await restoreBundle(update);
   const finalCas = await update.do(discoverCas, update.request.spec);
   await update.check(checkApplications, finalCas);
+  await update.check(warnOfEndingCa, finalCas);
   await update.do(renewExpired, "before certificates");
   const [brokenTrust] = await Promise.all([
     update.do(findBrokenTrust, { wanted: finalCas, phase: "before certificates" }),

@@ -13,6 +13,9 @@ const DAY_MS = 86_400_000;
 /** An update replaces a CA's old certificate once it expires within this time. */
 const EXCHANGE_MS = 30 * DAY_MS;
 
+/** A daily update must not miss the time for that. It cannot keep up with a CA that lasts less than a day. */
+const LEAST_EXCHANGE_MS = 2 * DAY_MS;
+
 /** Whether both are certificates of the same CA, with the same constraints. */
 function isSameCa(a: X509Certificate, b: X509Certificate): boolean {
   return a.fingerprint256 === b.fingerprint256 || JSON.stringify(identityOf(a)) === JSON.stringify(identityOf(b));
@@ -35,11 +38,11 @@ export function refusedCas(cas: string, bundle: string | undefined, now: number)
 
 /**
  * The time from which an update replaces this CA certificate with the renewed one: 30 days before it expires, or the
- * last quarter of its lifetime if that is shorter. By default, cert-manager renews it in the last third.
+ * last quarter of its lifetime if that is shorter, but at least two days. By default, cert-manager renews it in the last third.
  */
 export function exchangedFrom({ validFrom, validTo }: X509Certificate): number {
   const [from, to] = [Date.parse(validFrom), Date.parse(validTo)];
-  return to - Math.min(EXCHANGE_MS, (to - from) / 4);
+  return to - Math.min(EXCHANGE_MS, Math.max((to - from) / 4, to - from > DAY_MS ? LEAST_EXCHANGE_MS : 0));
 }
 
 /**

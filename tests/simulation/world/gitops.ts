@@ -187,7 +187,7 @@ export class GitOpsStory extends Scenario {
     const isChanged = (object) =>
       JSON.stringify(this.pruned.find((each) => objectKey(each) === objectKey(object))) !== JSON.stringify(object);
     for (const object of objects) {
-      const isDue = isKept(object) || isChanged(object) || change.includes("lock file");
+      const isDue = isKept(object) || isChanged(object) || /lock file|^restore/.test(change);
       // First, because a kill right after the write never returns.
       this.pruned = [...this.pruned.filter((each) => objectKey(each) !== objectKey(object)), object];
       if (isDue) await this.applyOne(kube, object);

@@ -31,3 +31,14 @@ test("an expired certificate beside the CA does not count as refused", () => {
   expect(refusedCas(pem(root, expired), pem(root, expired), NOW)).toEqual([]);
   expect(refusedCas(pem(expired), pem(expired), NOW)).toEqual(["CN=expired"]);
 });
+
+test.each([
+  [96, 49, "old"],
+  [96, 47, "renewed"],
+  [20, 6, "old"],
+  [20, 4, "renewed"],
+])("of a CA that lasts %i hours and has %i left, members get the %s certificate", (lasts, left, which) => {
+  const at = (hours) => new Date(NOW + hours * 3_600_000);
+  const old = root.renewed({ notBefore: at(left - lasts), notAfter: at(left) }).certificate;
+  expect(withTrusted(root.certificate, old, NOW)).toBe(which === "old" ? old : root.certificate);
+});

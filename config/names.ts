@@ -102,6 +102,11 @@ export function backupJobName({ name }: Pick<EtcdSpec, "name">): string {
   return `${name}-before`;
 }
 
+/** The Job that mounts the PVC for snapshots once. */
+export function bindingJobName({ name }: Pick<EtcdSpec, "name">): string {
+  return `${name}-bind`;
+}
+
 /** The Job that restores a snapshot. */
 export function restoreJobName({ name }: Pick<EtcdSpec, "name">): string {
   return `${name}-restore`;

@@ -23,6 +23,8 @@ export interface Terms {
   context: string;
   /** How to declare that the cluster needs an object of the same program, if the driver can create such objects. */
   dependsOn?: string;
+  /** A clause that tells the user how to start an empty cluster if no member has data, if one step does that. */
+  startEmpty?: string;
   /** A clause that tells the user to change a key. `value` is quoted for a shell. */
   setKey(path: string, value: string): string;
   removeKey(path: string): string;
@@ -61,6 +63,7 @@ export const STACK_FILE_TERMS: Terms = {
   wholeSpec: "the lock file will have the whole spec",
   caBundle: "ca.crt of the ConfigMap in trustBundleName",
   context: "KUBECONFIG",
+  startEmpty: "run `npx pulumi-etcd-update --start-empty`",
   setKey: (path, value) => `set ${keyName(path)} to ${value}`,
   removeKey: (path) => `delete ${keyName(path)}`,
   nestKey: (path) => `Write ${path} as nested keys`,

@@ -1,8 +1,9 @@
 import type { Unwrap } from "@pulumi/pulumi";
-import { ApiObject, Chart } from "cdk8s";
+import { ApiObject, App, Chart } from "cdk8s";
 import { Construct } from "constructs";
 import type { EtcdClusterArgs } from "../components/arguments/args";
 import { CDK8S_TERMS, describeProblem, withTerms } from "../config";
+import { forFolder } from "./helm";
 import { renderProps } from "./render-props";
 import type { ClusterWarning, MissingObject } from "./types";
 
@@ -57,7 +58,9 @@ export class EtcdCluster extends Construct {
       for (const notice of rendered.notices) console.warn(`${this.node.path}: ${describeProblem(notice)}`);
       return rendered;
     });
-    this.objects = objects.map((object) => new ApiObject(this, `${object.kind}-${object.metadata.name}`, object));
+    this.objects = forFolder(objects, App.of(this).outdir).map(
+      (object) => new ApiObject(this, `${object.kind}-${object.metadata.name}`, object),
+    );
     this.workload = this.objects.find(({ kind }) => kind === "StatefulSet" || kind === "PetSet")!;
     this.missing = missing;
     this.endpoints = outputs.endpoints;

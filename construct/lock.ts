@@ -1,6 +1,7 @@
 import { createHash, randomUUID } from "node:crypto";
 import { bootstrapName, type EtcdSpec } from "../config";
-import { type KubeObject, TLS_SETTINGS } from "../manifests";
+import { type CertificateSecret, type Request, withDestructive } from "../engine";
+import { type KubeObject, renderBackupBinding, TLS_SETTINGS } from "../manifests";
 import { annotated, NOT_PRUNED } from "./appliers";
 import { asYaml, type Outputs, renderSettled, settledObjects } from "./objects";
 
@@ -17,6 +18,8 @@ export interface Lock {
   /** The outputs of the last finished update. */
   outputs: Outputs;
   objects: KubeObject[];
+  /** The destructive requests of earlier configs. The cluster's own record of them is lost with the cluster. */
+  requests?: Request[] | undefined;
 }
 
 /** An annotation on every object from the lock. It shows that the object was applied, even if the user has patched it. */
@@ -54,6 +57,26 @@ export function workloadOf({ objects, spec }: Lock): KubeObject {
   return objects.find(({ kind }) => kind === spec.workload.kind)!;
 }
 
+/** The lock's workload with another number of replicas. */
+export function scaledWorkload(lock: Lock, replicas: number): KubeObject {
+  const workload = workloadOf(lock);
+  return { ...workload, spec: { ...(workload.spec as object), replicas } };
+}
+
+/** The destructive requests of every update that has written to the lock. */
+export function requestsOf({ requests = [], spec }: Lock): Request[] {
+  return withDestructive(requests, spec);
+}
+
+/** The Secrets that cert-manager writes for the lock's Certificates. */
+export function issuedSecrets({ objects, spec: { namespace } }: Lock): CertificateSecret[] {
+  return objects.flatMap(({ kind, metadata, spec }) =>
+    kind === "Certificate"
+      ? { namespace, secretName: (spec as { secretName: string }).secretName, certificateName: metadata.name }
+      : [],
+  );
+}
+
 /** The same lock with other bootstrap settings. */
 export function withBootstrap(lock: Lock, data: unknown): Lock {
   return { ...lock, objects: lock.objects.map((each) => (isBootstrap(each, lock.spec) ? { ...each, data } : each)) };
@@ -79,4 +102,12 @@ export function firstLock(spec: EtcdSpec, trusted: string | undefined): Lock {
   const { annotations = {} } = settledObjects(spec, trusted).workload.metadata;
   const locked = objects.map((each) => forLock(each.kind === spec.workload.kind ? annotated(each, annotations) : each));
   return { id: randomUUID().slice(0, 8), serial: 0, spec, outputs, objects: locked };
+}
+
+/** The lock of a new cluster. A snapshot in the config is left to the first update, so it must not count as restored. */
+export function newLock(wanted: EtcdSpec, trusted: string | undefined): Lock {
+  const { restore: _, ...backup } = wanted.backup ?? {};
+  const spec = wanted.backup ? ({ ...wanted, backup } as EtcdSpec) : wanted;
+  const lock = firstLock(spec, trusted);
+  return { ...lock, objects: [...lock.objects, ...renderBackupBinding(spec).map(forLock)] };
 }

@@ -6,13 +6,15 @@ import {
   type ParsedConfig,
   parseSpec,
   problem,
+  trustBundleName,
   withStatelessVersion,
 } from "../config";
 import { finalStage, openBootstrap } from "../manifests";
 import { validateKubernetesFields } from "./kubernetes-fields";
-import { digestOf, firstLock, isBootstrap, type Lock, markedObjects } from "./lock";
-import { missingLock, readLock, writeLock } from "./lock-file";
+import { digestOf, isBootstrap, issuedSecrets, type Lock, markedObjects, newLock } from "./lock";
+import { LockFileError, missingLock, readLock, writeLock } from "./lock-file";
 import { missingObjects, outputsOf, type Rendered, trustOf } from "./objects";
+import type { MissingObject } from "./types";
 
 /** The definition of a cluster with a lock file, from a cdk8s app or a stack file. */
 export interface LockedSource {
@@ -44,7 +46,7 @@ export function wantedConfig(source: LockedSource, running: EtcdSpec | "new" | u
   return parsed;
 }
 
-function* unsupportedKeys({ tls, migrate, backup, rollout }: EtcdSpec): Iterable<ConfigProblem> {
+function* unsupportedKeys({ tls, migrate }: EtcdSpec): Iterable<ConfigProblem> {
   const rule = "is not supported with a lock file";
   if (tls?.ca)
     yield problem(
@@ -54,10 +56,6 @@ function* unsupportedKeys({ tls, migrate, backup, rollout }: EtcdSpec): Iterable
       `Use ${keyName("tls.issuer")}, or ${keyName("tls.secrets")}`,
     );
   if (migrate) yield problem("migrate", undefined, rule, "Remove it, and move the data with a snapshot");
-  if (backup?.restore)
-    yield problem("backup.restore", undefined, rule, "Remove it, and follow docs/backups.md#restore-with-gitops");
-  if (rollout.recover !== undefined)
-    yield problem("rollout.recover", rollout.recover, rule, "Remove it, and follow docs/reference/manual-recovery.md");
 }
 
 export interface LockedRendering extends Rendered, Pick<ParsedConfig, "spec" | "warnings"> {
@@ -66,20 +64,43 @@ export interface LockedRendering extends Rendered, Pick<ParsedConfig, "spec" | "
 }
 
 /** Renders a cluster from its lock file, which is created for a new cluster. Throws `LockFileError` and `ConfigError`. */
-export function renderLocked(source: LockedSource, isNew: boolean): LockedRendering {
+export function renderLocked(source: LockedSource, isNew: boolean): LockedRendering & { lock: Lock } {
   const found = readLock(source.lock);
   if (!found && !isNew) throw missingLock(source.lock);
   const { spec, warnings } = wantedConfig(source, found?.spec ?? "new");
-  const lock = found ?? firstLock(spec, trustOf(spec, source.ca));
+  if (found) assertSameCluster(source.lock, found.spec, spec);
+  const lock = found ?? newLock(spec, trustOf(spec, source.ca));
   if (!found) writeLock(source.lock, lock);
   const isFirst = lock.serial === 0;
-  const open = isFirst && isNew && openBootstrap(lock.spec, finalStage(lock.spec).peer);
+  // Members that wait for a snapshot must not form an empty cluster.
+  const open = isFirst && isNew && !spec.backup?.restore && openBootstrap(lock.spec, finalStage(lock.spec).peer);
   const objects = markedObjects(lock).map((each) =>
     open && isBootstrap(each, lock.spec) ? { ...each, data: open } : each,
   );
-  const missing = isFirst ? missingObjects(lock.spec, trustOf(lock.spec, source.ca)) : [];
+  const missing = isFirst ? missingFrom(lock) : [];
   const notices = [...noticesOf(source, spec, found, isNew)];
-  return { spec, warnings, notices, objects, missing, outputs: outputsDuring(lock, spec) };
+  return { lock, spec, warnings, notices, objects, missing, outputs: lockedOutputs(lock) };
+}
+
+function missingFrom({ spec, objects }: Lock): MissingObject[] {
+  const bundle = objects.find(({ kind, metadata }) => kind === "ConfigMap" && metadata.name === trustBundleName(spec));
+  const again =
+    ". The lock file takes the CA only when it is created, so to pass it, delete that file first, and afterwards any pods that wait";
+  return missingObjects(spec, bundle && "known").map((each) =>
+    each.kind === "ConfigMap" ? { ...each, why: `${each.why}${again}` } : each,
+  );
+}
+
+/** Throws `LockFileError` if the file was copied from another cluster, whose objects it would render. */
+export function assertSameCluster(path: string, locked: EtcdSpec, wanted: EtcdSpec): void {
+  const keys = (["namespace", "name"] as const).filter((key) => locked[key] !== wanted[key]);
+  if (keys.length === 0) return;
+  const back = keys.map((key) => `${keyName(key)} back to ${locked[key]}`).join(" and ");
+  throw new LockFileError(
+    path,
+    `belongs to the cluster ${locked.namespace}/${locked.name}, but the config is for ${wanted.namespace}/${wanted.name}`,
+    `If the file is a copy, delete it, and set \`new: true\` (for pulumi-etcd-synth: --new). Otherwise set ${back}, because a running cluster cannot be moved or renamed`,
+  );
 }
 
 function* noticesOf(
@@ -88,24 +109,33 @@ function* noticesOf(
   lock: Lock | undefined,
   isNew: boolean,
 ): Iterable<ConfigProblem> {
-  if (!lock) yield problem("lock", source.lock, "was created for a new cluster", "Commit it");
-  else if (digestOf(lock.spec) !== digestOf(spec)) {
+  if (!lock) {
+    const next = spec.backup?.restore ? ", apply, and run `npx pulumi-etcd-update`, which restores the snapshot" : "";
+    yield problem("lock", source.lock, "was created for a new cluster", `Commit it${next}`);
+  } else if (digestOf(lock.spec) !== digestOf(spec)) {
     const rule = "has a different config, so these objects do not contain your changes";
     yield problem("lock", source.lock, rule, "Run `npx pulumi-etcd-update`, which changes the running cluster");
   }
-  if (isNew && lock?.serial) yield problem("new", true, "has no effect, because the cluster exists", "Remove it");
+  if (!isNew || !lock?.serial) return;
+  const fix = `Remove it. If the data is lost, apply these objects, and then either name a snapshot in backup.restore.snapshot and run \`npx pulumi-etcd-update\`, or add --start-empty to that command for an empty cluster`;
+  yield problem("new", true, "has no effect, because the lock file is of a cluster that has run", fix);
 }
 
 /**
- * Applications get new endpoints only once the members serve them. They get new Secret names earlier, because their
- * pods wait for the Secret.
+ * Applications get new endpoints at the end of an update, when the members serve them. They get the name of a Secret or
+ * of the trust bundle with the stage that creates it, because a pod that mounts a missing object cannot start.
  */
-function outputsDuring({ outputs }: Lock, spec: EtcdSpec): Lock["outputs"] {
-  const coming = outputsOf(spec, !outputs.clientSecretName && spec.tls !== undefined);
+function lockedOutputs(lock: Lock): Lock["outputs"] {
+  const { outputs, spec, objects } = lock;
+  const coming = outputsOf(spec);
+  const secrets = issuedSecrets(lock).map(({ secretName }) => secretName);
+  const issued = (name: string | undefined): string | undefined => secrets.find((each) => each === name);
+  const bundle = objects.find(({ kind, metadata }) => kind === "ConfigMap" && metadata.name === coming.trustBundleName);
+  const added = Object.entries(coming.clientSecretNames).filter(([, name]) => issued(name));
   return {
     ...outputs,
-    clientSecretName: outputs.clientSecretName ?? coming.clientSecretName,
-    clientSecretNames: { ...coming.clientSecretNames, ...outputs.clientSecretNames },
-    trustBundleName: outputs.trustBundleName ?? coming.trustBundleName,
+    clientSecretName: outputs.clientSecretName ?? issued(coming.clientSecretName),
+    clientSecretNames: { ...Object.fromEntries(added), ...outputs.clientSecretNames },
+    trustBundleName: outputs.trustBundleName ?? bundle?.metadata.name,
   };
 }

@@ -57,6 +57,7 @@ export {
   markInstance,
   Refusal,
   readBundle,
+  readReplacement,
   type UpdateRecord,
   withLease,
 } from "./cluster";
@@ -67,6 +68,7 @@ export {
   deployedBackupSize,
   forgetCluster,
   guardBootstrap,
+  isUnbound,
   livenessOf,
   markVolumes,
   mustRemakeBackupClaim,
@@ -90,6 +92,7 @@ export {
   unknownCost,
 } from "./plan";
 export * from "./ports";
+export { type Request, rememberRequests, withDestructive } from "./requests";
 export { deployedVersion, readPodDefaults, reportedVersion } from "./restarts";
 export { copyGiven, issuersOf, wantedCopy } from "./sources";
 export * from "./summary";

@@ -6,16 +6,18 @@ import {
   type BackupVolume,
   backupClaimName,
   backupJobName,
+  bindingJobName,
   type EtcdSpec,
   longestPause,
   serviceUrl,
 } from "../config";
 import { FOR_PULUMI, SNAPSHOT_FOR } from "./annotations";
 import { type BackupSource, backupContainers } from "./backup-containers";
-import { backupJobSpec, DEADLINE_SECONDS, KEPT_SECONDS } from "./backup-pod";
+import { backupJobSpec, DEADLINE_SECONDS, KEPT_SECONDS, shellContainer } from "./backup-pod";
 import { labels } from "./labels";
+import { SNAPSHOTS_PATH } from "./place";
 import type { MemberSpec } from "./types";
-import { backupVolumes } from "./volumes";
+import { backupVolumes, SNAPSHOTS_VOLUME } from "./volumes";
 
 /** How old the last good snapshot can be while every scheduled one succeeds, in seconds. */
 export function oldestBackupSeconds({ schedule }: BackupSpec): number {
@@ -73,6 +75,25 @@ function jobSpec(spec: MemberSpec, backup: BackupSpec, source: BackupSource): ba
   const containers = backupContainers(spec, backup, source);
   const { nodeSelector = spec.pod?.nodeSelector, affinity } = spec.jobs ?? {};
   return backupJobSpec(spec, { ...containers, nodeSelector, affinity, volumes: backupVolumes(spec) });
+}
+
+/** Mounts the volume for the snapshots where their pods run, so that it is bound before the first snapshot. */
+export class BindingJob extends ApiObject {
+  constructor(scope: Construct, id: string, spec: EtcdSpec, { image }: BackupSpec) {
+    const { nodeSelector = spec.pod?.nodeSelector, affinity } = spec.jobs ?? {};
+    const volumeMounts = [{ name: SNAPSHOTS_VOLUME, mountPath: SNAPSHOTS_PATH }];
+    super(scope, id, {
+      apiVersion: "batch/v1",
+      kind: "Job",
+      metadata: { name: bindingJobName(spec), namespace: spec.namespace, labels: labels(spec, "backup") },
+      spec: backupJobSpec(spec, {
+        containers: [shellContainer(spec, { image }, "bind", "true", { volumeMounts })],
+        nodeSelector,
+        affinity,
+        volumes: [{ name: SNAPSHOTS_VOLUME, persistentVolumeClaim: { claimName: backupClaimName(spec) } }],
+      }),
+    });
+  }
 }
 
 /** The volume for the snapshots. */

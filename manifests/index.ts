@@ -1,7 +1,7 @@
 import { App, Chart } from "cdk8s";
 import { type BackupSpec, type EtcdSpec, type IssuerSpec, type LeafSpec, ownCertificates } from "../config";
 import { OWNER } from "./annotations";
-import { BackupClaim, BackupCronJob, BackupJob, type SingleBackup } from "./backup";
+import { BackupClaim, BackupCronJob, BackupJob, BindingJob, type SingleBackup } from "./backup";
 import { type Bootstrap, BootstrapMap } from "./bootstrap";
 import { MemberCertificate } from "./certificate";
 import { withCommonMetadata } from "./common-metadata";
@@ -125,6 +125,14 @@ export function renderBackupClaim(spec: EtcdSpec): KubeObject[] {
   const { volume } = spec.backup ?? {};
   return synthesize(spec, (scope) => {
     if (volume && "size" in volume) new BackupClaim(scope, "backup-claim", spec, volume);
+  });
+}
+
+/** The Job that binds the PVC of `renderBackupClaim`; none without that PVC. */
+export function renderBackupBinding(spec: EtcdSpec): KubeObject[] {
+  const { backup } = spec;
+  return synthesize(spec, (scope) => {
+    if (backup?.volume && "size" in backup.volume) new BindingJob(scope, "binding-job", spec, backup);
   });
 }
 

@@ -7,6 +7,7 @@ import {
   memberName,
   peerUrl,
   restoreJobName,
+  type Scheme,
   usesPeerServices,
   withPeerService,
 } from "../config";
@@ -29,6 +30,8 @@ export interface RestoreByHand {
   snapshot: string;
   /** New for each restore, so that the restored members reject any member that still has the old data. */
   id: string;
+  /** The scheme of the members' peer URLs. Default: that of the spec. */
+  scheme?: Scheme;
 }
 
 const RECEIVED = "snapshot.db";
@@ -42,7 +45,7 @@ export function addRestoreByHand(scope: Construct, spec: EtcdSpec, task: Restore
     const name = claimName(spec, ordinal);
     const metadata = { name, namespace: spec.namespace, labels: memberSelector(spec) };
     new ApiObject(scope, name, { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec: template!.spec });
-    addPod(scope, spec, String(ordinal), memberPod(spec, name, restoreFlags(spec, ordinal, task.id)));
+    addPod(scope, spec, String(ordinal), memberPod(spec, name, restoreFlags(spec, ordinal, task)));
   }
 }
 
@@ -106,9 +109,10 @@ function apart(spec: EtcdSpec): core.v1.PodAntiAffinity {
   };
 }
 
-function restoreFlags(spec: EtcdSpec, ordinal: number, id: string): string[] {
+function restoreFlags(spec: EtcdSpec, ordinal: number, task: RestoreByHand): string[] {
+  const { id, scheme = peerScheme(finalStage(spec)) } = task;
   const urlsOf = (each: number): string[] => {
-    const own = [peerUrl(spec, each, peerScheme(finalStage(spec)))];
+    const own = [peerUrl(spec, each, scheme)];
     return usesPeerServices(spec) ? withPeerService(spec, each, own) : own;
   };
   const members = Array.from({ length: spec.replicas }, (_, each) =>

@@ -18,7 +18,7 @@ import { foreignDataKey, missingObjects, renderSettled } from "../../construct/o
 import { exitCodeOf, readOptions, type Streams, UserError } from "../shared";
 import { stageText, walkText } from "./instructions";
 import { deleteRemoved, stackSource } from "./locked";
-import { restoreObjects, withoutMembers } from "./restore";
+import { lockedRestoreObjects, restoreObjects, withoutMembers } from "./restore";
 import { readPreviousStackFile, readStackFile } from "./stack-file";
 import { furtherCas, trustedCas } from "./trusted-cas";
 import { planRestarts, type Walk } from "./walk";
@@ -26,7 +26,7 @@ import { describeMissing, toYaml, writeYaml } from "./yaml";
 
 const USAGE = `Usage:
   pulumi-etcd-synth STACK.yaml [--lock FILE] [--new | --stopped] [--ca CA.pem] [-o DIR]
-  pulumi-etcd-synth STACK.yaml --restore SNAPSHOT
+  pulumi-etcd-synth STACK.yaml [--lock FILE] --restore SNAPSHOT
   pulumi-etcd-synth --walk FROM.yaml TO.yaml [--ca CA.pem] [--old-ca CA.pem] [-o DIR]
 
 Writes the Kubernetes objects of a stack config as YAML, to standard output or into DIR.
@@ -95,7 +95,7 @@ function assertOneMode(values: Partial<Record<keyof typeof OPTIONS, unknown>>): 
   if (other && mode !== "new") throw new UserError(`--${mode} cannot be used with --${other}\n\n${USAGE}`);
   if (mode === "restore" && values.output !== undefined)
     throw new UserError(
-      "--restore cannot be used with -o: these objects must not be committed, because pruning them would delete the members' volumes. Apply them directly, as docs/backups.md says (Restore with GitOps)",
+      "--restore cannot be used with -o: these objects must not be committed, because pruning them would delete the members' volumes. Apply them directly, as docs/reference/manual-restore.md says",
     );
 }
 
@@ -156,9 +156,15 @@ const WITHOUT_LOCK =
 type Values = ReturnType<typeof readOptions<typeof OPTIONS>>["values"];
 
 function writeLocked(stack: string, values: Values & { lock: string }, streams: Streams): void {
-  const { spec, objects: running, missing, notices } = renderLocked(stackSource(stack, values), values.new === true);
-  const whole = values.stopped ? withoutMembers(running, spec) : running;
-  const objects = values.restore === undefined ? whole : restoreObjects(spec, values.restore);
+  const {
+    lock,
+    spec,
+    objects: running,
+    missing,
+    notices,
+  } = renderLocked(stackSource(stack, values), values.new === true);
+  const whole = values.stopped ? withoutMembers(running, lock.spec) : running;
+  const objects = values.restore === undefined ? whole : lockedRestoreObjects(lock, values.restore);
   if (values.output === undefined) streams.out(toYaml(objects, missing));
   else noteLeftovers(deleteRemoved(writeYaml(values.output, objects, missing), objects), streams);
   // The notices are about the construct's props `lock` and `new`, which are options here.

@@ -1,6 +1,7 @@
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ApiObject, App, Chart, YamlOutputType } from "cdk8s";
+import { forFolder } from "../../construct/helm";
 import type { MissingObject } from "../../construct/types";
 import type { KubeObject } from "../../manifests";
 
@@ -16,7 +17,7 @@ export function toYaml(objects: KubeObject[], missing: MissingObject[]): string 
  * earlier runs that nothing has replaced.
  */
 export function writeYaml(folder: string, objects: KubeObject[], missing: MissingObject[]): string[] {
-  appOf(objects, folder).synth();
+  appOf(forFolder(objects, folder), folder).synth();
   for (const object of missing) writeFileSync(join(folder, fileOf(object.kind, object.name)), comment(object));
   const written = [...objects.map(({ kind, metadata }) => fileOf(kind, metadata.name))];
   written.push(...missing.map(({ kind, name }) => fileOf(kind, name)));

@@ -94,11 +94,21 @@ async function registeredScheme(cluster: KubeCluster, pods: LivePod[]): Promise<
  * start without data.
  */
 export async function markVolumesWithData(cluster: KubeCluster): Promise<void> {
+  if (await haveAllData(cluster)) await markVolumes(cluster);
+}
+
+/** Whether all members have data, but not all are ready, and no update has seen them, as after a restore by hand. */
+export async function hasUnmarkedData(cluster: KubeCluster): Promise<boolean> {
+  return (await cluster.pods()).some(({ ready }) => !ready) && haveAllData(cluster);
+}
+
+async function haveAllData(cluster: KubeCluster): Promise<boolean> {
   const { spec } = cluster;
   const [pods, bootstrap] = await Promise.all([cluster.pods(), cluster.platform.members.bootstrap!(spec)]);
   const isClosed = same(bootstrap, closedBootstrap(spec));
   const hasData = async (pod: LivePod): Promise<boolean> =>
-    pod.ready || (isClosed && ((await cluster.publicStatus(pod).catch(tolerate("no-answer")))?.applied ?? 0) > 0);
+    pod.ready ||
+    (isClosed && ((await cluster.publicStatus(pod).catch(tolerate("no-answer", "forbidden")))?.applied ?? 0) > 0);
   const found = await Promise.all(pods.map(hasData));
-  if (found.filter(Boolean).length === spec.replicas) await markVolumes(cluster);
+  return found.filter(Boolean).length === spec.replicas;
 }

@@ -30,6 +30,7 @@ stage to the lock file, waits until that is applied, and restarts the members on
   -y, --yes     do not ask for confirmation
   --timeout     how long to wait for a stage to be applied, such as 30m. Default: no limit
   --write-lock  write the lock file from the cluster if it is missing, damaged or out of date
+  --start-empty if no member has any data, start an empty cluster instead of restoring a snapshot
 `;
 
 const OPTIONS = {
@@ -45,6 +46,7 @@ const OPTIONS = {
   yes: { type: "boolean", short: "y" },
   timeout: { type: "string" },
   "write-lock": { type: "boolean" },
+  "start-empty": { type: "boolean" },
 } as const;
 
 type Values = ReturnType<typeof readOptions<typeof OPTIONS>>["values"];
@@ -71,6 +73,7 @@ async function updateCluster(args: string[], streams: Streams): Promise<void> {
     const hasWork = await update(ports, operator, source, {
       isPreview: values.preview,
       writesLock: values["write-lock"],
+      startsEmpty: values["start-empty"],
     });
     if (hasWork && values["expect-no-changes"]) throw new UserError("The cluster has changes, but none were expected");
     if (!hasWork) terminal.plan(["No changes."]);

@@ -1,59 +1,71 @@
 import { type EtcdSpec, trustBundleName } from "../../config";
 import { annotated, NOT_PRUNED } from "../../construct/appliers";
-import { isBootstrap, type Lock, workloadOf } from "../../construct/lock";
-import { type KubePort, labellingPort, overriding, type RbacPermission, restartPermissions } from "../../engine";
+import { isBootstrap, type Lock, scaledWorkload, workloadOf } from "../../construct/lock";
+import { type ApplyOptions, type KubePort, labellingPort, overriding, readReplacement } from "../../engine";
 import { CLIENT_STAGE, FIELD_MANAGER, type KubeObject, OWNER, renderCertificates } from "../../manifests";
+import { isNeeded } from "./permissions";
+import type { UpdateRecord } from "./record";
 
 /** The engine requires an owner. It is not written to the YAML, so that no Pulumi stack offers to adopt the cluster. */
 export const GITOPS = "gitops";
 
-/** The resources that only the user's pipeline writes. */
-const APPLIED = [
-  "namespaces",
-  "services",
-  "poddisruptionbudgets",
-  "networkpolicies",
-  "podmonitors",
-  "prometheusrules",
-  "cronjobs",
-  "issuers",
-  "statefulsets",
-  "petsets",
-];
-
 export interface LockedObjects {
   readonly lock: Lock;
+  readonly record: UpdateRecord;
   put(objects: KubeObject[], change: string): Promise<void>;
   restore(certificate: KubeObject, change: string): Promise<void>;
+  note(change: Partial<UpdateRecord>): Promise<void>;
 }
 
-/** The engine's Kubernetes port. Writes to objects in the user's YAML go to the lock file instead of the cluster. */
+/**
+ * The engine's Kubernetes port. Writes to objects in the user's YAML go to the lock file instead of the cluster, so the
+ * command needs no permission to write the workload.
+ */
 export function gitOpsPort(kube: KubePort, spec: EtcdSpec, locked: LockedObjects): KubePort {
+  const patchWorkload = async (patch: KubeObject, options: ApplyOptions): Promise<unknown> => {
+    const { replicas } = (patch.spec ?? {}) as { replicas?: number };
+    if (replicas !== undefined) return locked.put([scaledWorkload(locked.lock, replicas)], scaleText(replicas));
+    // Earlier releases recorded a replacement on the workload itself.
+    const live = await kube.workload(spec);
+    if (live && readReplacement(live).replacing) return kube.apply(patch, options);
+    return locked.note({ annotations: patch.metadata.annotations });
+  };
+
   const port = overriding(kube, {
-    async apply(object, options) {
-      // Other field managers write single fields that are not in the YAML, which no pipeline reverts.
-      if ((options?.fieldManager ?? FIELD_MANAGER) !== FIELD_MANAGER || object.kind === "Pod")
-        return kube.apply(object, options);
+    async apply(object, options = {}) {
+      if ((options.fieldManager ?? FIELD_MANAGER) !== FIELD_MANAGER || object.kind === "Pod") {
+        // Other field managers write single fields that are not in the YAML, which no pipeline reverts.
+        if (object.kind !== spec.workload.kind || object.metadata.name !== spec.name)
+          return kube.apply(object, options);
+        if (!options.dryRun) await patchWorkload(object, options);
+        return object;
+      }
       const change = changeOf(object, spec);
       if (change === undefined) return kube.apply(annotated<KubeObject>(object, NOT_PRUNED), options);
-      if (!options?.dryRun)
+      if (!options.dryRun)
         await (object.kind === "Certificate" ? locked.restore(object, change) : locked.put([object], change));
       return object;
     },
 
     create: (object) => kube.create(annotated(object, NOT_PRUNED)),
 
+    // The engine rearranges field managers only for Pulumi's applies.
+    setManagers: async () => {},
+
     async workload(place) {
       const live = await kube.workload(place);
-      return (
-        live && { ...live, annotations: { [OWNER]: GITOPS, ...live.annotations }, declared: workloadOf(locked.lock) }
-      );
+      const annotations = { [OWNER]: GITOPS, ...locked.record.annotations, ...live?.annotations };
+      return live && { ...live, annotations, declared: workloadOf(locked.lock) };
     },
 
     missingPermissions: (permissions) =>
-      kube.missingPermissions(permissions.filter((permission) => isNeeded(permission, spec))),
+      kube.missingPermissions(permissions.filter((permission) => isNeeded(permission, spec, locked.record.finished))),
   });
   return labellingPort(port, spec);
+}
+
+function scaleText(replicas: number): string {
+  return replicas === 0 ? "stop the members" : `run ${replicas === 1 ? "1 member" : `${replicas} members`}`;
 }
 
 /** What a write changes, for a commit message. Undefined for the engine's own objects, such as Jobs and test certificates. */
@@ -68,12 +80,4 @@ function changeOf(object: KubeObject, spec: EtcdSpec): string | undefined {
   if (kind === "ConfigMap" && metadata.name === trustBundleName(spec)) return "update the trust bundle";
   const isOwn = kind === "Certificate" && renderCertificates(spec).some((each) => each.metadata.name === metadata.name);
   return isOwn ? `restore the Certificate ${metadata.name}` : undefined;
-}
-
-function isNeeded({ resource, verb }: RbacPermission, spec: EtcdSpec): boolean {
-  if (!APPLIED.includes(resource) || verb === "get") return true;
-  // Member replacement is tracked in an annotation on the workload.
-  const patches =
-    spec.rollout.replace !== undefined || restartPermissions(spec).some((each) => each.resource === resource);
-  return verb === "patch" && patches && (resource === "statefulsets" || resource === "petsets");
 }

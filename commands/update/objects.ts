@@ -13,6 +13,7 @@ import {
   renderIssuer,
   renderMonitoring,
 } from "../../manifests";
+import { awaitBinding, neededBinding } from "./backup-volume";
 import { asLocked, type Pipeline } from "./pipeline";
 
 /* The objects that the engine does not write itself, in the order in which a Pulumi program declares them. */
@@ -26,9 +27,15 @@ export function applierOf(spec: EtcdSpec, pipeline: Pipeline): Applier {
       return pipeline.applies > 0;
     },
     note: (change) => pipeline.note(change),
-    applySupporting: () => pipeline.put(supportingObjects(spec), "update the objects that the members need"),
+    async applySupporting() {
+      const binding = await neededBinding(pipeline.cluster, pipeline.objects);
+      await pipeline.put([...supportingObjects(spec), ...binding], "update the objects that the members need");
+    },
     applyCertificates: () => pipeline.put(renderCertificates(spec), "update the Certificates"),
-    applyFinal: (workload) => pipeline.finish(finalObjects(spec, pipeline.objects, workload), outputsOf(spec)),
+    async applyFinal(workload) {
+      await awaitBinding(pipeline.cluster, pipeline.objects);
+      await pipeline.finish(finalObjects(spec, pipeline.objects, workload), outputsOf(spec));
+    },
   };
 }
 

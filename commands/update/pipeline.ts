@@ -1,5 +1,5 @@
 import { type EtcdSpec, same } from "../../config";
-import { digestOf, forLock, type Lock } from "../../construct/lock";
+import { digestOf, forLock, type Lock, requestsOf } from "../../construct/lock";
 import { Cluster, contains, DeadlineError, FatalError, type KubeCluster, type KubePorts, tolerate } from "../../engine";
 import { type KubeObject, objectKey, withResets } from "../../manifests";
 import { deleteRemoved, unapplied } from "./applied";
@@ -24,7 +24,7 @@ export class Pipeline {
   applies = 0;
   /** The objects of the next lock. */
   objects: KubeObject[];
-  private readonly cluster: KubeCluster;
+  readonly cluster: KubeCluster;
 
   /** `ports` must hold the cluster's Lease. */
   constructor(
@@ -88,9 +88,10 @@ export class Pipeline {
 
   private write(objects: KubeObject[], outputs: Lock["outputs"]): void {
     const { id, serial } = this.lock;
+    const requests = requestsOf(this.lock);
     // Round-trip through JSON, to get the lock as the construct will read it.
     const next = { id, serial: serial + 1, parent: digestOf(this.record.lock), spec: this.spec, outputs, objects };
-    this.lock = JSON.parse(JSON.stringify(next)) as Lock;
+    this.lock = JSON.parse(JSON.stringify({ ...next, ...(requests.length > 0 && { requests }) })) as Lock;
     this.objects = this.lock.objects;
     this.operator.writeLock(this.lock);
   }

@@ -7,6 +7,8 @@ import { labels } from "../../manifests";
 export interface UpdateRecord extends UpdateState {
   /** The last lock that was applied. */
   lock: Lock;
+  /** What the engine would write on the workload, such as the progress of a member replacement. */
+  annotations?: Record<string, string> | undefined;
 }
 
 const KEY = "record.json";

@@ -1,10 +1,10 @@
-import { CodedError, type EtcdSpec, keyName, same } from "../../config";
-import { digestOf, type Lock, lockIdOf, withBootstrap, workloadOf } from "../../construct/lock";
+import { CodedError, type EtcdSpec, keyName, same, terms } from "../../config";
+import { digestOf, issuedSecrets, type Lock, lockIdOf, withBootstrap, workloadOf } from "../../construct/lock";
 import { LockFileError, missingLock } from "../../construct/lock-file";
 import { type LockedSource, wantedConfig } from "../../construct/locked-cluster";
 import { Cluster, type KubeCluster, type KubePorts, type LiveWorkload } from "../../engine";
 import { type KubeObject, OWNER } from "../../manifests";
-import { adopt, runs } from "./adoption";
+import { adopt, hasUnmarkedData, runs } from "./adoption";
 import { unapplied } from "./applied";
 import type { Operator } from "./ports";
 import { readRecord, type UpdateRecord } from "./record";
@@ -24,6 +24,8 @@ export interface Start {
   unapplied: string[];
   /** The objects of an abandoned change. */
   discarded?: KubeObject[] | undefined;
+  /** Whether the members' volumes must be marked first. */
+  isUnmarked?: boolean;
 }
 
 /**
@@ -49,7 +51,10 @@ export async function findStart(
     );
   const record = stored?.lock.id === id ? stored : undefined;
   const fitting = file && (await recordFor(cluster, workload, file, record));
-  if (fitting) return { ...(await fromFile(cluster, source, file, fitting)), stored };
+  if (fitting) {
+    const isUnmarked = !stored && file.serial > 0 && (await hasUnmarkedData(cluster));
+    return { ...(await fromFile(cluster, source, file, fitting)), stored, isUnmarked };
+  }
   if (!writesLock) throw new LockFileError(source.lock, staleText(file!, record), STALE_FIX);
   const written = await fromCluster(cluster, workload, source, record);
   const { lock } = written;
@@ -88,7 +93,7 @@ function requireOwnWorkload({ spec }: KubeCluster, workload: LiveWorkload | unde
   if (!workload)
     throw new CodedError(
       "ETCD_WRONG_CONTEXT",
-      `${name} does not exist at ${server}. Check the context of your kubeconfig, and set ${keyName("namespace")} if the cluster runs in another namespace. A new cluster must be applied first`,
+      `${name} does not exist at ${server}. Check the context of your kubeconfig, and set ${keyName("namespace")} if the cluster runs in another namespace. A new cluster must be applied first. So must a lost one: then name a snapshot in ${keyName("backup.restore.snapshot")}, or, for an empty cluster, ${terms().startEmpty}`,
     );
   const owner = workload.annotations[OWNER];
   if (owner === undefined) return workload;
@@ -106,8 +111,9 @@ async function recordFor(
   record: UpdateRecord | undefined,
 ): Promise<UpdateRecord | undefined> {
   if (record) return [digestOf(file), file.parent].includes(digestOf(record.lock)) ? record : undefined;
-  // No update has run yet, or the workload was deleted with its record.
-  return runs(workloadOf(file), workload, await cluster.pods()) ? { lock: file, finished: file.spec } : undefined;
+  // No update has run yet, or the workload was deleted with its record, perhaps in the middle of an update.
+  const recreated = { lock: file, finished: file.spec, secrets: issuedSecrets(file) };
+  return runs(workloadOf(file), workload, await cluster.pods()) ? recreated : undefined;
 }
 
 async function fromFile(

@@ -1,7 +1,8 @@
 import { CodedError, classify, describeProblem, type EtcdSpec, same } from "../../config";
-import { digestOf } from "../../construct/lock";
-import { type LockedSource, wantedConfig } from "../../construct/locked-cluster";
+import { digestOf, requestsOf } from "../../construct/lock";
+import { assertSameCluster, type LockedSource, wantedConfig } from "../../construct/locked-cluster";
 import {
+  type AskedUpdate,
   Cluster,
   FatalError,
   type Finish,
@@ -9,6 +10,7 @@ import {
   mayOnlyRead,
   overriding,
   previewUpdate,
+  rememberRequests,
   runUpdate,
   type UpdatePlan,
   viewOf,
@@ -27,6 +29,8 @@ export interface UpdateOptions {
   isPreview?: boolean | undefined;
   /** Whether a lock file that is missing, damaged or out of date is written from the cluster. */
   writesLock?: boolean | undefined;
+  /** Whether a cluster without any data starts empty. */
+  startsEmpty?: boolean | undefined;
 }
 
 /** Shows the plan for one cluster, asks for confirmation, and applies it. Returns whether there was anything to do. */
@@ -34,11 +38,12 @@ export async function update(
   ports: UpdatePorts,
   operator: Operator,
   source: LockedSource,
-  { isPreview = false, writesLock = false }: UpdateOptions = {},
+  { isPreview = false, writesLock = false, startsEmpty = false }: UpdateOptions = {},
 ): Promise<boolean> {
   const { report } = ports;
   const found = await findStart(ports, operator, source, writesLock);
   const { spec, warnings } = wantedConfig(source, found.record.finished);
+  assertSameCluster(source.lock, found.lock.spec, spec);
   // Throws for changes that no update can make.
   classify(found.record.finished, spec);
   report.plan([`etcd cluster ${spec.namespace}/${spec.name} at ${operator.server}`]);
@@ -47,14 +52,15 @@ export async function update(
     warnOfOtherUpdate(ports, spec),
     isPreview && mayOnlyRead(ports, spec.namespace),
   ]);
-  const isBehind = found.rewrite !== undefined || found.unapplied.length > 0 || isUnfinished(found);
+  const isBehind = found.rewrite !== undefined || found.unapplied.length > 0 || found.isUnmarked || isUnfinished(found);
   if (isBehind) report.plan(catchUpLines(found));
   if (isBehind && isPreview) return true;
   const start = isBehind ? await catchUp(ports, operator, spec, found) : found;
-  const plan = await showPlan(ports, spec, start, isReadOnly);
+  const asked = { spec, owner: GITOPS, startsEmpty, earlier: start.stored ? [] : requestsOf(start.lock) };
+  const plan = await showPlan(ports, asked, start, isReadOnly);
   if (isPreview) return plan.hasWork;
   const { outages, due } = plan.hasWork
-    ? await carryOut(ports, operator, spec, start, hasOther ? undefined : plan)
+    ? await carryOut(ports, operator, asked, start, hasOther ? undefined : plan)
     : { ...plan, due: undefined };
   if (plan.hasWork || isBehind) operator.finished?.(due);
   // A scheduled run must alert somebody.
@@ -63,14 +69,20 @@ export async function update(
 }
 
 /** The warnings follow the plan, where a terminal shows them next to the question. */
-async function showPlan(ports: UpdatePorts, spec: EtcdSpec, start: Start, isReadOnly: boolean): Promise<UpdatePlan> {
+async function showPlan(
+  ports: UpdatePorts,
+  asked: AskedUpdate,
+  start: Start,
+  isReadOnly: boolean,
+): Promise<UpdatePlan> {
+  const { spec } = asked;
   const refuse = (): Promise<never> => Promise.reject(new Error("a preview must not write"));
-  const reading = { lock: start.lock, put: refuse, restore: refuse };
+  const reading = { lock: start.lock, record: start.record, put: refuse, restore: refuse, note: refuse };
   const warnings: string[] = [];
   const report = overriding(ports.report, { warn: (line) => void warnings.push(line) });
   const lines = objectLines(spec, start.objects);
   const own = { lines, hasWork: lines.length > 0 || !same(start.lock.spec, spec) };
-  const request = { spec, owner: GITOPS, state: start.record, isReadOnly, isFirst: start.lock.serial === 0, own };
+  const request = { ...asked, state: start.record, isReadOnly, isFirst: start.lock.serial === 0, own };
   return previewUpdate({ ...forEngine(viewOf(ports), spec, reading), report }, request).finally(() => {
     for (const line of warnings) ports.report.warn(line);
   });
@@ -79,16 +91,17 @@ async function showPlan(ports: UpdatePorts, spec: EtcdSpec, start: Start, isRead
 async function carryOut(
   ports: UpdatePorts,
   operator: Operator,
-  spec: EtcdSpec,
+  asked: AskedUpdate,
   start: Start,
   plan: UpdatePlan | undefined,
 ): Promise<Finish> {
+  const { spec } = asked;
   const wasAsked = await operator.confirm();
   ports.report.plan(["Updating:"]);
   return withPipeline(ports, operator, spec, start, (guarded, pipeline) => {
     const clock = overriding(guarded.clock, { paused: () => pipeline.pausedMs });
     const piped = forEngine({ ...guarded, clock }, spec, pipeline);
-    return runUpdate(piped, { spec, owner: GITOPS }, applierOf(spec, pipeline), wasAsked ? undefined : plan);
+    return runUpdate(piped, asked, applierOf(spec, pipeline), wasAsked ? undefined : plan);
   });
 }
 
@@ -103,6 +116,7 @@ function catchUpLines(start: Start): string[] {
     "Plan: first make the lock file and the cluster agree",
     ...(rewrite ? [`  ${rewrite}`] : []),
     ...(unapplied.length > 0 ? [`  apply ${unapplied.join(", ")}`] : []),
+    ...(start.isUnmarked ? ["  mark the volumes on which the members run"] : []),
     ...(isUnfinished(start) ? ["  delete any objects that were removed from the lock file"] : []),
     "  then plan the rest of the update, which may restart members",
   ];
@@ -137,6 +151,7 @@ function withPipeline<T>(
         "ETCD_UPDATE_LOCKED",
         "another update has changed the cluster since this plan. Pull its commits, and run the update again",
       );
+    if (!start.stored) await rememberRequests(new Cluster(guarded, spec), requestsOf(start.lock));
     return run(guarded, new Pipeline(guarded, operator, spec, start));
   });
 }

@@ -1,5 +1,6 @@
 export { backupAccountDrift, removeBackupAccount } from "./backup-account";
 export { deleteUnusedBackupClaim, mustRemakeBackupClaim, ownBackupVolume, withLiveBackupClaim } from "./backup-claim";
+export { type Blank, findBlank } from "./blank";
 export {
   admitMember,
   beginBootstrap,

@@ -16,7 +16,7 @@ import {
   type TrustPreview,
   type TrustRequest,
 } from "../update";
-import type { WholeRequest } from "./state";
+import { previousOf, type WholeRequest } from "./state";
 
 /* The previews of the two halves of an update. */
 
@@ -58,16 +58,17 @@ export interface SecondHalf extends Preview {
 /** `isSettled`: whether the state has the trust bundle at the end of this update. */
 export async function previewSecondHalf(
   ports: KubePorts,
-  { spec, owner, state }: WholeRequest,
+  whole: WholeRequest,
   isSettled: boolean,
   isReadOnly = false,
 ): Promise<SecondHalf> {
+  const { spec, owner, state } = whole;
   const { finished, pausedFrom } = state;
   const settled = isSettled ? spec.tls && state.trust?.settled : undefined;
   const leaves = isReadOnly ? state.leaves : await givenLeaves(new Cluster(ports, spec));
   const renewed = leaves !== undefined && !same(state.leaves, leaves);
   const request = { spec, owner, settled, leaves, renewed, formerTls: pausedFrom ?? finished.tls };
-  return { ...(await (isReadOnly ? previewReadOnly : previewRollout)(ports, request, finished)), request };
+  return { ...(await (isReadOnly ? previewReadOnly : previewRollout)(ports, request, previousOf(whole))), request };
 }
 
 /** The fingerprints of the certificates of `tls.secrets`. */

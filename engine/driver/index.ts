@@ -6,5 +6,5 @@ export { type DriverPorts, viewOf } from "./ports";
 export { previewUpdate, type UpdatePlan } from "./preview";
 export { type ComingRenewals, keptBundle, renewalsOf } from "./renewals";
 export { type Applier, runUpdate } from "./run";
-export type { UpdateState } from "./state";
+export type { AskedUpdate, UpdateState } from "./state";
 export { reportStatus } from "./status";

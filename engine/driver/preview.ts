@@ -17,10 +17,12 @@ import { type PlanSummary, reportUsers, reportUsersOfConfig, UNKNOWN_USER_STEPS 
 import { isTrustDue, joinHalves, overriding, readAhead, readOnlyPorts, type TokenWork } from "../update";
 import { planAccounts } from "../users";
 import { assumedTrust, type FirstHalf, previewFirstHalf, previewSecondHalf, type SecondHalf } from "./halves";
+import { findRebuild } from "./loss";
 import { reportPlan } from "./plan";
 import type { DriverPorts } from "./ports";
+import { rebuilding, rebuildLines, withoutWorkload } from "./rebuild";
 import { renewalsOf } from "./renewals";
-import { secretsOf, type WholeRequest } from "./state";
+import { previousOf, secretsOf, type WholeRequest } from "./state";
 import { reportStatus } from "./status";
 
 interface PreviewRequest extends WholeRequest {
@@ -42,15 +44,27 @@ export interface UpdatePlan {
 
 /** Reports what Pulumi's resources would in a preview, and changes nothing. Throws if the update must not start. */
 export async function previewUpdate(given: DriverPorts, request: PreviewRequest): Promise<UpdatePlan> {
-  const { spec, state, isReadOnly, own } = request;
-  const { finished: previous } = state;
+  const { spec, isReadOnly, own } = request;
   const cluster = new Cluster(isReadOnly ? readOnlyPorts(given) : given, spec);
   if ("view" in given && !isReadOnly) void early(readAhead(cluster));
-  await assertOwnNames(cluster, previous);
+  const [rebuild] = await Promise.all([findRebuild(cluster, request), assertOwnNames(cluster, request.state.finished)]);
+  if (!rebuild) return previewRunning(cluster, request);
+  const asNew = rebuilding(request, rebuild);
+  const hidden = new Cluster(withoutWorkload(cluster.ports, rebuild), asNew.spec);
+  const { first, second } = await previewHalves(hidden, asNew);
+  given.report.plan(rebuildLines(rebuild));
+  await reportPlan(hidden, joinHalves(first, second), { previous: previousOf(asNew), isPreview: true });
+  given.report.plan(own.lines);
+  return { first, second, hasWork: true, outages: [] };
+}
+
+async function previewRunning(cluster: Cluster<DriverPorts>, request: PreviewRequest): Promise<UpdatePlan> {
+  const { spec, state, isReadOnly, own } = request;
+  const { finished: previous } = state;
   const { first, second } = await previewHalves(cluster, request);
   const summary = await reportPlan(cluster, joinHalves(first, second), { previous, isPreview: true });
-  if (request.isFirst) for (const line of accessAfter(undefined, previous).warnings) given.report.warn(line);
-  given.report.plan(own.lines);
+  if (request.isFirst) for (const line of accessAfter(undefined, previous).warnings) cluster.ports.report.warn(line);
+  cluster.ports.report.plan(own.lines);
   const changesUsers =
     maintainsUsers(spec) && (await showUsers(cluster, request, { ...summary, tokens: second.tokens }));
   const isNew = state.isRunning || !same(previous, spec) || second.request.renewed;
@@ -73,7 +87,7 @@ async function previewHalves(
     return { first: undefined, second: await previewSecondHalf(ports, request, isSettled, true) };
   }
   const first =
-    spec.tls && formed(await previewFirstHalf(ports, { spec, owner, previous: state.finished }, state.trust));
+    spec.tls && formed(await previewFirstHalf(ports, { spec, owner, previous: previousOf(request) }, state.trust));
   return { first, second: formed(await previewSecondHalf(ports, request, !first?.isDue)) };
 }
 

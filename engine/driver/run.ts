@@ -8,9 +8,11 @@ import { extendTrust, runRollout, settledWorkload } from "../update";
 import { settleAccounts } from "../users";
 import { type Finish, finishUpdate } from "./finish";
 import { type FirstHalf, previewFirstHalf, previewSecondHalf } from "./halves";
+import { findRebuild } from "./loss";
 import { type DriverPorts, viewOf } from "./ports";
 import type { UpdatePlan } from "./preview";
-import { secretsOf, type UpdateState, type WholeRequest } from "./state";
+import { clearBlank, rebuilding, withoutWorkload } from "./rebuild";
+import { type AskedUpdate, previousOf, secretsOf, type UpdateState, type WholeRequest } from "./state";
 
 /** Does what Pulumi does around the engine: keeps the state, and applies the objects that the engine does not write. */
 export interface Applier {
@@ -30,35 +32,45 @@ export interface Applier {
  * it runs, because only previews run the checks. `plan`: absent if the cluster may have changed since it was made.
  */
 export async function runUpdate(
-  ports: DriverPorts,
-  { spec, owner }: Omit<WholeRequest, "state">,
+  given: DriverPorts,
+  asked: AskedUpdate,
   applier: Applier,
   plan: UpdatePlan | undefined,
 ): Promise<Finish> {
-  const cluster = new Cluster(ports, spec);
-  const { finished: previous, passwords } = applier.state;
-  const possible = [...secretsOf(previous), ...(applier.state.secrets ?? []), ...secretsOf(spec)];
+  const { spec } = asked;
+  const { finished, passwords } = applier.state;
+  const found = new Cluster(given, spec);
+  const rebuild = await found.despiteOutage(() => findRebuild(found, { ...asked, state: applier.state }));
+  const possible = [...secretsOf(finished), ...(applier.state.secrets ?? []), ...secretsOf(spec)];
   const secretsInUse = [...new Map(possible.map((each) => [each.secretName, each])).values()];
-  await applier.note({ isRunning: true, secrets: secretsInUse });
+  const blank = rebuild?.claims.map(({ metadata }) => metadata.uid!);
+  await applier.note({ isRunning: true, secrets: secretsInUse, blank });
+  if (rebuild) await clearBlank(found, rebuild);
   await applier.applySupporting();
-  const current = (): UpdatePlan | undefined => (applier.hasApplied ? undefined : plan);
-  const firstRecord = spec.tls && (await runFirstHalf(cluster, owner, applier, current()?.first));
+  const ports = rebuild ? withoutWorkload(given, rebuild) : given;
+  const cluster = new Cluster(ports, spec);
+  const whole = (): WholeRequest => rebuilding({ ...asked, state: applier.state }, rebuild);
+  const previous = previousOf(whole());
+  const current = (): UpdatePlan | undefined => (applier.hasApplied || rebuild ? undefined : plan);
+  const firstRecord = spec.tls && (await runFirstHalf(ports, whole(), applier, current()?.first));
   const { request, operation, tokens, holdsServer } =
-    (!firstRecord && current()?.second) ||
-    (await previewSecondHalf(viewOf(ports), { spec, owner, state: applier.state }, true));
+    (!firstRecord && current()?.second) || (await previewSecondHalf(viewOf(ports), whole(), true));
   const { steps } = await runRollout(ports, { ...request, planned: operation, tokens, firstRecord }, previous);
+  const settled = (): Promise<KubeObject> =>
+    cluster.despiteOutage(() => settledWorkload(new Cluster(viewOf(ports), spec), request));
+  // As in a Pulumi program, the workload of a new cluster follows the second half.
+  if (!previous) await ports.kube.apply(await settled());
   const finish = await finishUpdate(cluster, { previous, hadSteps: steps.length > 0, hasPipeline: true });
   const secrets = maintainsUsers(spec)
     ? await settleAccounts(ports, spec, { spec: previous, secrets: passwords })
     : undefined;
-  await applier.applyFinal(
-    await cluster.despiteOutage(() => settledWorkload(new Cluster(viewOf(ports), spec), request)),
-  );
+  await applier.applyFinal(await settled());
   await releaseUnused(cluster, secretsInUse);
   await applier.note({
     finished: spec,
     isRunning: undefined,
     secrets: undefined,
+    blank: undefined,
     pausedFrom: holdsServer && (request.formerTls ?? spec.tls),
     leaves: request.leaves,
     passwords: secrets,
@@ -69,14 +81,15 @@ export async function runUpdate(
 
 /** Makes members trust the new CA before any certificate is requested from it. Returns a record of the steps, if any. */
 async function runFirstHalf(
-  cluster: KubeCluster,
-  owner: string,
+  ports: DriverPorts,
+  whole: WholeRequest,
   applier: Applier,
   planned: FirstHalf | undefined,
 ): Promise<UpdateRecord | undefined> {
-  const { ports, spec } = cluster;
+  const { spec, owner } = whole;
+  const cluster = new Cluster(ports, spec);
   await awaitOwnIssuer(cluster);
-  const request = { spec, owner, previous: applier.state.finished };
+  const request = { spec, owner, previous: previousOf(whole) };
   const { isDue, facts, staleTokens } =
     planned ?? (await previewFirstHalf(viewOf(ports), request, applier.state.trust));
   const outcome = isDue ? await extendTrust(ports, { ...request, staleTokens }) : undefined;

@@ -1,5 +1,6 @@
 import { certificateName, type EtcdSpec, issuerName, ownCertificates, ownIssuerOf, type TlsSpec } from "../../config";
 import type { CertificateSecret } from "../certificates";
+import type { Request } from "../requests";
 import type { TrustFacts } from "../update";
 import type { SecretVersions } from "../users";
 
@@ -18,6 +19,8 @@ export interface UpdateState {
   /** Fingerprints of the certificates of `tls.secrets`, by alias. */
   leaves?: Record<string, string> | undefined;
   passwords?: SecretVersions | undefined;
+  /** While a cluster is rebuilt: the uids of the PVCs on which its members have found no data. */
+  blank?: string[] | undefined;
 }
 
 /** An update that runs in one process. */
@@ -25,6 +28,18 @@ export interface WholeRequest {
   spec: EtcdSpec;
   owner: string;
   state: UpdateState;
+  /** Whether a cluster without any data starts empty. */
+  startsEmpty?: boolean | undefined;
+  /** One-time requests of earlier configs, which the cluster's own record lacks if the cluster was lost. */
+  earlier?: Request[] | undefined;
+  /** Whether the members form a new cluster, so that the last config says nothing about them. */
+  isNew?: boolean | undefined;
+}
+
+export type AskedUpdate = Omit<WholeRequest, "state">;
+
+export function previousOf({ state, isNew }: WholeRequest): EtcdSpec | undefined {
+  return isNew ? undefined : state.finished;
 }
 
 /** The Secrets of the certificates, and that of the CA. */

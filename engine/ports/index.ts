@@ -71,7 +71,7 @@ export type MetadataPatch = Partial<Record<"labels" | "annotations", Record<stri
 export type WorkloadPlace = Pick<EtcdSpec, "name" | "namespace" | "workload" | "commonMetadata">;
 
 /** Only `stopMember` deletes pods and workloads, and only `deleteData` deletes PVCs. */
-type DeletableKind = "Secret" | "Lease" | "Job" | "CertificateRequest" | RemovableKind;
+type DeletableKind = "Secret" | "Lease" | "CertificateRequest" | RemovableKind;
 
 /** The kinds that a config can add to a cluster and remove again, and that hold no data. */
 export const REMOVABLE_KINDS = [
@@ -81,6 +81,7 @@ export const REMOVABLE_KINDS = [
   "Service",
   "NetworkPolicy",
   "CronJob",
+  "Job",
   "PodMonitor",
   "PrometheusRule",
 ] as const;

@@ -23,6 +23,7 @@ export {
   requestProblem,
   requestText,
   unused,
+  withDestructive,
 } from "./request";
 export type { RequestProblem } from "./review";
 export { type Case, declineStep, skipWarning } from "./review";
@@ -35,4 +36,4 @@ export {
   recordReview,
   reviewRequests,
 } from "./reviewing";
-export { changeLedger, readLedger } from "./store";
+export { changeLedger, readLedger, rememberRequests } from "./store";

@@ -50,6 +50,12 @@ export function isSame(a: Request, b: Request | undefined): boolean {
   return a.kind === b?.kind && a.value === b.value;
 }
 
+/** Adds the spec's destructive requests to a list. */
+export function withDestructive(requests: Request[], spec: EtcdSpec): Request[] {
+  const own = DESTRUCTIVE.flatMap((kind) => requestOf(spec, kind) ?? []).map(({ kind, value }) => ({ kind, value }));
+  return [...requests, ...own.filter((request) => !requests.some((each) => isSame(each, request)))];
+}
+
 export function requestProblem({ kind, value }: Request, { rule, fix }: RuleAndFix): ConfigProblem {
   return problem(KEYS[kind], value, rule, fix);
 }

@@ -1,9 +1,10 @@
 import { codedProblem, type EtcdSpec, memberName, recoveryClaimNames, withoutToken } from "../../config";
+import { REVISION_BUMP } from "../../manifests";
 import { type Cluster, Refusal } from "../cluster";
 import type { LiveWorkload } from "../ports";
 import type { Ledger } from "./ledger";
 import { type Restore, withEarlier } from "./ledger";
-import { dataRequest } from "./request";
+import { dataRequest, type Request } from "./request";
 
 export async function readLedger(cluster: Cluster, workload: LiveWorkload | undefined): Promise<Ledger> {
   return withAnnotations(await load(cluster), cluster.spec, workload);
@@ -18,6 +19,16 @@ export function changeLedger(cluster: Cluster, change: (ledger: Ledger) => Ledge
       await cluster.platform.ledger.write(cluster.spec, JSON.stringify(changed, undefined, 2), changed.inUse);
     return changed;
   });
+}
+
+/**
+ * Records the requests of earlier configs as used, in a cluster that has lost its ledger. Each restore among them has
+ * raised the revision, and the next one must not go below that.
+ */
+export async function rememberRequests(cluster: Cluster, requests: Request[]): Promise<void> {
+  if (requests.length === 0) return;
+  const revision = String(BigInt(requests.filter(({ kind }) => kind !== "replace").length) * REVISION_BUMP);
+  await changeLedger(cluster, (ledger) => ({ revision, ...withEarlier(ledger, requests) }));
 }
 
 async function load({ platform, spec }: Cluster): Promise<Ledger> {

@@ -234,7 +234,6 @@ describe("a lock file that cannot be used is an error before any write, and --wr
 
 test.each([
   [{ tls: { ca: {} } }, "etcd:tls.ca"],
-  [{ rollout: { recover: "db-0" } }, "etcd:rollout.recover"],
   [{ namespace: "other" }, "etcd:namespace"],
   [issuer("unknown"), "etcd:tls.issuerRef"],
 ])("%j is refused before any write", async (config, key) => {

@@ -6,6 +6,7 @@ import { isPastReturn, readLedger } from "../../requests";
 import { isUnbound } from "../claim";
 import { holdsOnlyMemberData, isEmpty, readVolumes } from "../content";
 import { foreignClaims, hasOwnLabels, isFilled, isForeign } from "../ownership";
+import { isVerified } from "../volumes";
 import type { OfBackupClaim, OfClaims } from "./reasons";
 
 /** Returns what cannot be proven yet. Throws if a PVC belongs to somebody else, because waiting cannot change that. */
@@ -16,6 +17,8 @@ export async function proveClaims(deletion: OfClaims | OfBackupClaim): Promise<s
       return proveNeverWritten(deletion);
     case "copy":
       return proveCopy(deletion);
+    case "blank":
+      return proveBlank(deletion);
     case "unbound-backup":
       return unless(
         deletion,
@@ -60,6 +63,17 @@ async function proveNeverWritten(deletion: OfClaims): Promise<string | undefined
   return unless(deletion, ({ metadata }) =>
     volumes.some((volume) => volume.claim.metadata.uid === metadata.uid && isEmpty(volume, workload)),
   );
+}
+
+/** Only a member's pod shows that it has no data, so the caller has seen that before it stopped them. */
+async function proveBlank(deletion: OfClaims): Promise<string | undefined> {
+  const { cluster } = deletion;
+  const { spec } = cluster;
+  const [workload, pods] = await Promise.all([cluster.workload(), cluster.allPods()]);
+  if (workload?.replicas !== 0 || pods.length > 0) return "the members have not stopped";
+  const isGivenUp = (claim: OfClaims["claims"][number]): boolean =>
+    spec.backup?.restore?.discard ? !isForeign(claim, spec) : holdsOnlyMemberData(claim, workload);
+  return unless(deletion, (claim) => !isVerified(claim) && isGivenUp(claim));
 }
 
 /** A restored member starts only in the `written` phase, and a learner has nothing that the voters lack. */

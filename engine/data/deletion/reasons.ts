@@ -13,9 +13,10 @@ export interface OfClaims {
   /**
    * `never-written`: the PVCs of a first install that never formed a cluster.
    * `copy`: the PVCs of a first restore or migration whose member has not served.
+   * `blank`: PVCs on which the members of a recreated workload have found no data.
    * `scratch`: PVCs that the update created for a test restore, or to test a StorageClass.
    */
-  reason: Asked | "never-written" | "copy" | "scratch";
+  reason: Asked | "never-written" | "copy" | "blank" | "scratch";
   cluster: KubeCluster;
   /** The PVCs as the caller read them. A newer PVC with the same name is not deleted. */
   claims: (KubeObject & Pvc)[];

@@ -70,10 +70,10 @@ export const restore: Operation<{ asked: string | undefined }> = {
     const rule =
       "cannot be done by applying YAML: the members have to be stopped, and their volumes deleted, in between";
     if (isSnapshot(source)) {
-      const fix = "Leave it out, and restore the snapshot as docs/backups.md says (Restore with GitOps)";
+      const fix = "Use a lock file (docs/gitops.md), or leave it out and follow docs/reference/manual-restore.md";
       yield problem("backup.restore.snapshot", source, rule, fix);
     } else {
-      const fix = "Leave it out, and do it by hand, as docs/recovery.md says (Most of the volumes are lost)";
+      const fix = "Use a lock file (docs/gitops.md), or leave it out and follow docs/reference/manual-recovery.md";
       yield problem("rollout.recover", source, rule, fix);
     }
   },

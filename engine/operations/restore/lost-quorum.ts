@@ -1,4 +1,4 @@
-import { dataSource, keyName } from "../../../config";
+import { dataSource, keyName, terms } from "../../../config";
 import { type Observation, Refusal } from "../../cluster";
 import { hasLostData } from "../../data";
 import { dataRequest, entryFor, type Ledger, type Request, readLedger, requestProblem, unused } from "../../requests";
@@ -29,7 +29,9 @@ export async function lostDataCause(observation: Observation): Promise<string | 
   const cause = `The data of ${found.lost} is gone`;
   const source = dataSource(cluster.spec);
   if (ledger.restoring || (source !== undefined && !entryFor(ledger, dataRequest(source)))) return cause;
-  const fix = found.values ? `name ${found.values} in ${keyName("rollout.recover")}` : "restore a snapshot";
+  const { startEmpty } = terms();
+  const withoutData = `restore a snapshot${startEmpty ? `, or ${startEmpty}` : ""}`;
+  const fix = found.values ? `name ${found.values} in ${keyName("rollout.recover")}` : withoutData;
   return `${cause}. If no volume comes back, ${fix}: see ${cluster.platform.words.lostMajority}`;
 }
 

@@ -104,10 +104,10 @@ export async function startFirst(observation: KubeObservation, spec: EtcdSpec): 
   );
 }
 
-/** Deletes the workload of a new cluster that has never had a pod. Pulumi creates it again. */
+/** Deletes the workload of a new cluster that has never had a pod. Pulumi creates it again; a pipeline's stays. */
 export function deleteWorkload(cluster: KubeCluster): Promise<void> {
   return cluster.retry("the workload to be deleted", async () => {
     const deleted = await cluster.workload();
-    if (deleted) await stopMember(cluster, { reason: "never-formed", deleted });
+    if (deleted && !deleted.declared) await stopMember(cluster, { reason: "never-formed", deleted });
   });
 }

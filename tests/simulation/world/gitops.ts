@@ -61,9 +61,13 @@ export class GitOpsStory extends Scenario {
   /** Created as the guide says, and updated once. */
   static async running(config = {}, settings = {}) {
     const story = Object.assign(new GitOpsStory(config), settings);
-    story.create((isNew) => renderLocked(story.source(config), isNew).objects);
-    await story.update(config);
+    await story.begin(config);
     return story;
+  }
+
+  begin(config) {
+    this.create((isNew) => renderLocked(this.source(config), isNew).objects);
+    return this.update(config);
   }
 
   /** Created without a lock file. */
@@ -195,15 +199,15 @@ export class GitOpsStory extends Scenario {
   }
 
   /** Runs the command with `config`, and after a kill with `next`. */
-  async finish(config, next = config) {
+  async finish(config, next = config, options = {}) {
     try {
-      await this.update(config);
+      await this.update(config, options);
       return this.expectSettled(config);
     } catch (error) {
       if (!(error instanceof EngineKilled)) throw error;
       this.failures.push("killed");
       this.world.timeline.advance(30_000);
-      await this.update(next);
+      await this.update(next, options);
       return this.expectSettled(next);
     }
   }

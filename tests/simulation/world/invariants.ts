@@ -180,6 +180,7 @@ export class Invariants {
   scaling(replicas: number): void {
     const { world } = this;
     if (replicas >= world.replicas || world.raft.committed === 0 || this.isRestoring()) return;
+    if (world.raft.voters.every(({ lost }) => lost)) return;
     for (const { name, ordinal, isOld } of world.raft.voters)
       if (!isOld && ordinal >= replicas && ordinal < world.replicas)
         this.fail(`the workload drops the pod of the voter ${name}`);
@@ -268,7 +269,10 @@ export class Invariants {
   /** Such a member is stopped before it is removed. */
   private isToLeave({ name, ordinal }: RaftMember): boolean {
     const { data, workload } = this.world;
-    return ordinal >= data.update?.spec.replicas || workload?.isReplacingMember(name) === true;
+    // The command keeps the progress of a replacement in its own record.
+    const { annotations } = JSON.parse(this.world.configMaps.get("db-lock")?.data["record.json"] ?? "{}");
+    const isRecorded = JSON.parse(annotations?.["pulumi-etcd/replacing"] ?? "{}").token?.startsWith(name) === true;
+    return ordinal >= data.update?.spec.replicas || workload?.isReplacingMember(name) === true || isRecorded;
   }
 
   /** The first time that a promise is broken is the one that tells something. */

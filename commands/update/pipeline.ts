@@ -10,6 +10,9 @@ import type { Start } from "./start";
 /** Each poll renews the Lease, which expires after 15 s. */
 const POLL = { firstMs: 100, longestMs: 2000, explainEveryMs: 30_000 };
 
+const BLOCKED_SYNC =
+  ". A member is not ready, so an earlier sync may be waiting for it. With Argo CD, end that sync: `argocd app terminate-op APP`";
+
 /**
  * Writes objects to the lock file, from which the user's own pipeline applies them. The record in the cluster is
  * updated once they have been applied, so the file is never more than one change ahead of it.
@@ -133,7 +136,8 @@ export class Pipeline {
           `waited ${Math.round((now - start) / 1000)} s for ${awaited}. Run the update again, which continues from here`,
         );
       if (now < explainAt) continue;
-      report.progress?.(`waiting for ${awaited}`);
+      const isDown = (await this.cluster.allPods().catch(tolerate("unreached")))?.some(({ ready }) => !ready);
+      report.progress?.(`waiting for ${awaited}${isDown && left.length > 0 ? BLOCKED_SYNC : ""}`);
       explainAt = now + POLL.explainEveryMs;
     }
     this.pausedMs += clock.monotonic() - start;

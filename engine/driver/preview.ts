@@ -20,7 +20,7 @@ import { assumedTrust, type FirstHalf, previewFirstHalf, previewSecondHalf, type
 import { findRebuild } from "./loss";
 import { reportPlan } from "./plan";
 import type { DriverPorts } from "./ports";
-import { rebuilding, rebuildLines, withoutWorkload } from "./rebuild";
+import { rebuilding, rebuildLines, withoutWorkload, withWaitingClients } from "./rebuild";
 import { renewalsOf } from "./renewals";
 import { previousOf, secretsOf, type WholeRequest } from "./state";
 import { reportStatus } from "./status";
@@ -53,7 +53,10 @@ export async function previewUpdate(given: DriverPorts, request: PreviewRequest)
   const hidden = new Cluster(withoutWorkload(cluster.ports, rebuild), asNew.spec);
   const { first, second } = await previewHalves(hidden, asNew);
   given.report.plan(rebuildLines(rebuild));
-  await reportPlan(hidden, joinHalves(first, second), { previous: previousOf(asNew), isPreview: true });
+  await reportPlan(hidden, withWaitingClients(joinHalves(first, second), spec), {
+    previous: previousOf(asNew),
+    isPreview: true,
+  });
   given.report.plan(own.lines);
   return { first, second, hasWork: true, outages: [] };
 }

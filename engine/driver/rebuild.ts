@@ -1,9 +1,12 @@
+import { type EtcdSpec, keyName, terms } from "../../config";
 import type { KubeObject } from "../../manifests";
-import type { KubeCluster } from "../cluster";
+import { declaredWorkloads } from "../applications";
+import { Journal, type KubeCluster } from "../cluster";
 import { deleteData, namesOf, readClaims } from "../data";
 import { awaitStop, scaling } from "../members";
 import type { ApplyOptions } from "../ports";
-import { overriding } from "../update";
+import { type Findings, overriding } from "../update";
+import { forgetStaleTokens, noteStaleTokens, readStaleTokens, renewTokens, signInStep } from "../users";
 import type { Rebuild } from "./loss";
 import type { DriverPorts } from "./ports";
 import type { WholeRequest } from "./state";
@@ -55,8 +58,8 @@ export function withoutWorkload(ports: DriverPorts, rebuild: Rebuild, shown = { 
 export function rebuildLines({ workload, claims, restores }: Rebuild): string[] {
   const names = namesOf(claims.map((claim) => ({ claim }))).join(", ");
   return [
-    `No member has any data, so the cluster is created again, ${restores ? "from the snapshot" : "empty"}.`,
-    ...(workload.replicas > 0 ? ["  first, the members stop"] : []),
+    `No member has any data, so the cluster is created again ${restores ? "from the snapshot" : "without any"}:`,
+    workload.replicas > 0 ? "  the members stop first" : "  the members are stopped",
     ...(restores && names ? [`  their empty volumes are deleted: ${names}`] : []),
   ];
 }
@@ -73,4 +76,34 @@ export async function clearBlank(cluster: KubeCluster, { workload, claims, resto
     const doubt = await deleteData({ reason: "blank", cluster, claims: left.map(({ claim }) => claim) });
     return doubt ?? `PersistentVolumeClaim ${namesOf(left).join(", ")} is still there`;
   });
+}
+
+/** The plan for a new cluster knows nothing of the clients that are waiting for this one. */
+export function withWaitingClients(found: Findings, spec: EtcdSpec): Findings {
+  const { steps, warnings = [] } = found;
+  const isOtherCa = steps.some(({ kind }) => kind === "drop-ca");
+  const stale = `the CA changes. Restart the clients that have loaded the old one, unless ${keyName("tls.clients")}[].restart lists them, and give clients outside the cluster ${terms().caBundle} and new certificates`;
+  return {
+    ...found,
+    outage: "clients cannot connect until the first member serves",
+    steps: [...steps, ...listed(spec).map(signInStep)],
+    warnings: isOtherCa ? [...warnings, stale] : warnings,
+  };
+}
+
+/** The listed workloads have started with the lost cluster's trust bundle. The ledger remembers that after a kill. */
+export function noteWaitingClients(cluster: KubeCluster): Promise<void> {
+  return noteStaleTokens(cluster, listed(cluster.spec));
+}
+
+export async function restartWaitingClients(cluster: KubeCluster): Promise<void> {
+  const { ports, spec } = cluster;
+  const journal = new Journal(ports, spec);
+  const present = await cluster.retry("the applications to be read", () => readStaleTokens(cluster));
+  await renewTokens(cluster, present, (step) => journal.note(step, "UpdateDatabase"));
+  await forgetStaleTokens(cluster, listed(spec));
+}
+
+function listed(spec: EtcdSpec): string[] {
+  return [...new Set(declaredWorkloads(spec).map(({ ref }) => ref))];
 }

@@ -11,7 +11,7 @@ import { type FirstHalf, previewFirstHalf, previewSecondHalf } from "./halves";
 import { findRebuild } from "./loss";
 import { type DriverPorts, viewOf } from "./ports";
 import type { UpdatePlan } from "./preview";
-import { clearBlank, rebuilding, withoutWorkload } from "./rebuild";
+import { clearBlank, noteWaitingClients, rebuilding, restartWaitingClients, withoutWorkload } from "./rebuild";
 import { type AskedUpdate, previousOf, secretsOf, type UpdateState, type WholeRequest } from "./state";
 
 /** Does what Pulumi does around the engine: keeps the state, and applies the objects that the engine does not write. */
@@ -45,7 +45,7 @@ export async function runUpdate(
   const secretsInUse = [...new Map(possible.map((each) => [each.secretName, each])).values()];
   const blank = rebuild?.claims.map(({ metadata }) => metadata.uid!);
   await applier.note({ isRunning: true, secrets: secretsInUse, blank });
-  if (rebuild) await clearBlank(found, rebuild);
+  if (rebuild) await noteWaitingClients(found).then(() => clearBlank(found, rebuild));
   await applier.applySupporting();
   const ports = rebuild ? withoutWorkload(given, rebuild) : given;
   const cluster = new Cluster(ports, spec);
@@ -64,6 +64,7 @@ export async function runUpdate(
   const secrets = maintainsUsers(spec)
     ? await settleAccounts(ports, spec, { spec: previous, secrets: passwords })
     : undefined;
+  if (rebuild) await restartWaitingClients(cluster);
   await applier.applyFinal(await settled());
   await releaseUnused(cluster, secretsInUse);
   await applier.note({

@@ -17,7 +17,7 @@ done`;
 
 /** The commands of the guide, one block for each step. */
 function guide() {
-  const [, section] = readFileSync(join(repository, "docs/backups.md"), "utf8").split("## Restore with GitOps\n");
+  const section = readFileSync(join(repository, "docs/reference/manual-restore.md"), "utf8");
   return [...section.matchAll(/^ *```sh\n(.*?)^ *```$/gms)].map(([, commands]) => commands);
 }
 

@@ -122,6 +122,20 @@ describe("a lost cluster", () => {
     expect([readFileSync(story.lock, "utf8"), story.applies]).toEqual([file, []]);
   });
 
+  test("restarts the listed applications, and warns of the others", async () => {
+    const config = { ...PRODUCTION, tls: { issuer: {}, clients: [{ name: "orders", restart: ["deployment/shop"] }] } };
+    const { story, snapshot } = await withSnapshot(config);
+    loseCluster(story);
+    story.world.timeline.advance(30_000);
+    const shop = story.world.clients.deploy("shop", "Deployment", "db-client-orders-cert");
+    story.world.timeline.advance(30_000);
+    await story.update(restoring(config, snapshot));
+    expect(story.lines.join("\n")).toMatch(/the CA changes. Restart the clients/);
+    expect(story.lines.join("\n")).not.toMatch(/no client (loses|is known)/);
+    const { data } = story.world.configMaps.get("db-trust-bundle");
+    expect(shop.pods.map(({ loaded }) => loaded.trust)).toEqual([data["ca.crt"], data["ca.crt"]]);
+  });
+
   test("does not form because `new` is still set", async () => {
     const { story } = await withSnapshot();
     loseCluster(story);

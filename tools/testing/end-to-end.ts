@@ -12,7 +12,7 @@ import { givenTurns } from "./turns.ts";
 /** These run last, one at a time. Most disturb every cluster of the machine, for example by stopping the API server. */
 const ALONE = /(faults\/(api-server|certificates|starts)|dns-cache)-full|states\//;
 
-const USES_BUCKET = /(restore|storage|production)-full|default-deny/;
+const USES_BUCKET = /(restore|storage|production)-full|default-deny|disaster/;
 
 /** One file more than may have clients that write (tests/e2e/harness/load/turn.ts), which prepares its next case meanwhile. */
 function together(): string {

@@ -1,6 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../harness";
+import { kubectl } from "../harness/faults/nodes";
 import { BackgroundCommand, yielding } from "../harness/program/command";
 import type { Scenario } from "../harness/scenario";
 
@@ -90,6 +91,25 @@ export class ArgoCd {
       expect([status.sync.status, status.health.status, differing]).toEqual(["Synced", "Healthy", []]);
       return true;
     });
+  }
+
+  /** Returns when a sync waits for members that cannot become ready. */
+  async awaitWaitingSync(): Promise<void> {
+    await eventually("a sync that waits for the members", 240_000, async () => {
+      const { status } = await this.scenario.kube.get(API, "Application", NAME, this.scenario.namespace);
+      expect(status.operationState).toMatchObject({
+        phase: "Running",
+        message: expect.stringContaining("StatefulSet"),
+      });
+      return true;
+    });
+  }
+
+  /** What the API server of Argo CD does for `argocd app terminate-op`. */
+  async terminateSync(): Promise<void> {
+    const patch = JSON.stringify({ status: { operationState: { phase: "Terminating" } } });
+    const application = ["-n", this.scenario.namespace, "application.argoproj.io", NAME];
+    await kubectl(this.scenario, "patch", ...application, "--type=merge", "-p", patch);
   }
 
   stop(): void {

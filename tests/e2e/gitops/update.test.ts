@@ -47,7 +47,7 @@ function describeLife(pipeline: "argocd" | "kubectl") {
   );
   const apply = () => (argo ? `${COMMIT} && ${argo.refresh}` : KUBECTL);
   const flags = () => ["--yes", "--timeout", "3m", "--apply", apply()];
-  // The PVC for snapshots stays Pending, because none is due.
+  // No snapshot is due, so none binds their PVC.
   const base = () => ({ ...release(V3_6), backup: { schedule: "0 3 1 6 *", image: environment().shellImage } });
   const tls = (generation: number) => ({ tls: { issuer: { generation } } });
   const initial = () => ({ ...base(), ...(pipeline === "kubectl" && tls(1)) });
@@ -61,6 +61,7 @@ function describeLife(pipeline: "argocd" | "kubectl") {
       argo = pipeline === "argocd" ? new ArgoCd(current()) : undefined;
       await argo?.start(project.folder, { syncOptions: ["ServerSideApply=true"], tracking: "label" });
       await current().membersUp();
+      await kubectl(current(), "-n", current().namespace, "wait", "--for=create", "configmap/later", "--timeout=2m");
       project.setProps(initial());
       await project.update(flags());
       await argo?.awaitSyncedAndHealthy();

@@ -11,8 +11,8 @@ const COMMAND_MS = 15 * 60_000;
 export const KUBECTL = "npx cdk8s synth && kubectl apply -f dist";
 export const COMMIT = 'npx cdk8s synth && git add -A && { git diff --cached --quiet || git commit -m "$ETCD_CHANGE"; }';
 
-/** The patch changes one of our fields, and adds an item to one of our lists. */
-const program = (namespace: string, props: object) => `import { App, Chart, JsonPatch } from "cdk8s";
+/** The patch changes one of our fields, and adds an item to one of our lists. Argo CD applies `later` in a second wave. */
+const program = (namespace: string, props: object) => `import { ApiObject, App, Chart, JsonPatch } from "cdk8s";
 import { EtcdCluster } from "pulumi-etcd/cdk8s";
 
 const app = new App();
@@ -22,6 +22,8 @@ etcd.workload.addJsonPatch(
   JsonPatch.replace("/spec/template/spec/terminationGracePeriodSeconds", 47),
   JsonPatch.add("/spec/template/spec/containers/0/env/-", { name: "TEAM", value: "shop" }),
 );
+const annotations = { "argocd.argoproj.io/sync-wave": "1" };
+new ApiObject(chart, "later", { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "later", annotations } });
 app.synth();
 `;
 

@@ -5,7 +5,7 @@ import { plainSpec } from "../../../../simulation/world";
 test.each([
   [
     { backup: { schedule: "@daily", restore: { snapshot: "a.db" } } },
-    /^etcd:backup.restore.snapshot.*Restore with GitOps/,
+    /^etcd:backup.restore.snapshot.*manual-restore.md/,
   ],
   [{ rollout: { recover: "db-1" } }, /^etcd:rollout.recover = "db-1": cannot be done by applying YAML/],
 ])("%j cannot be written as YAML, but may stay in the config", (config, text) => {

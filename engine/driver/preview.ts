@@ -14,15 +14,24 @@ import { ownIssuerProblems } from "../checks";
 import { Cluster, early, type KubeCluster, refuse } from "../cluster";
 import { tolerate } from "../ports";
 import { type PlanSummary, reportUsers, reportUsersOfConfig, UNKNOWN_USER_STEPS } from "../summary";
-import { isTrustDue, joinHalves, overriding, readAhead, readOnlyPorts, type TokenWork } from "../update";
+import {
+  findRebuild,
+  isTrustDue,
+  joinHalves,
+  overriding,
+  readAhead,
+  readOnlyPorts,
+  rebuildLines,
+  type TokenWork,
+  withoutWorkload,
+  withWaitingClients,
+} from "../update";
 import { planAccounts } from "../users";
 import { assumedTrust, type FirstHalf, previewFirstHalf, previewSecondHalf, type SecondHalf } from "./halves";
-import { findRebuild } from "./loss";
 import { reportPlan } from "./plan";
-import type { DriverPorts } from "./ports";
-import { rebuilding, rebuildLines, withoutWorkload, withWaitingClients } from "./rebuild";
+import { type DriverPorts, viewOf } from "./ports";
 import { renewalsOf } from "./renewals";
-import { previousOf, secretsOf, type WholeRequest } from "./state";
+import { previousOf, rebuilding, secretsOf, type WholeRequest } from "./state";
 import { reportStatus } from "./status";
 
 interface PreviewRequest extends WholeRequest {
@@ -47,7 +56,11 @@ export async function previewUpdate(given: DriverPorts, request: PreviewRequest)
   const { spec, isReadOnly, own } = request;
   const cluster = new Cluster(isReadOnly ? readOnlyPorts(given) : given, spec);
   if ("view" in given && !isReadOnly) void early(readAhead(cluster));
-  const [rebuild] = await Promise.all([findRebuild(cluster, request), assertOwnNames(cluster, request.state.finished)]);
+  const fresh = (): KubeCluster => new Cluster(isReadOnly ? readOnlyPorts(viewOf(given)) : viewOf(given), spec);
+  const [rebuild] = await Promise.all([
+    findRebuild(cluster, request, fresh),
+    assertOwnNames(cluster, request.state.finished),
+  ]);
   if (!rebuild) return previewRunning(cluster, request);
   const asNew = rebuilding(request, rebuild);
   const hidden = new Cluster(withoutWorkload(cluster.ports, rebuild), asNew.spec);

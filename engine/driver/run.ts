@@ -4,15 +4,22 @@ import { type CertificateSecret, releaseIssuedSecret, releaseTrustBundle } from 
 import { awaitOwnIssuer } from "../checks";
 import { Cluster, type KubeCluster, type UpdateRecord } from "../cluster";
 import { copyGiven } from "../sources";
-import { extendTrust, runRollout, settledWorkload } from "../update";
+import {
+  clearBlank,
+  extendTrust,
+  findRebuild,
+  noteWaitingClients,
+  restartWaitingClients,
+  runRollout,
+  settledWorkload,
+  withoutWorkload,
+} from "../update";
 import { settleAccounts } from "../users";
 import { type Finish, finishUpdate } from "./finish";
 import { type FirstHalf, previewFirstHalf, previewSecondHalf } from "./halves";
-import { findRebuild } from "./loss";
 import { type DriverPorts, viewOf } from "./ports";
 import type { UpdatePlan } from "./preview";
-import { clearBlank, noteWaitingClients, rebuilding, restartWaitingClients, withoutWorkload } from "./rebuild";
-import { type AskedUpdate, previousOf, secretsOf, type UpdateState, type WholeRequest } from "./state";
+import { type AskedUpdate, previousOf, rebuilding, secretsOf, type UpdateState, type WholeRequest } from "./state";
 
 /** Does what Pulumi does around the engine: keeps the state, and applies the objects that the engine does not write. */
 export interface Applier {
@@ -40,7 +47,7 @@ export async function runUpdate(
   const { spec } = asked;
   const { finished, passwords } = applier.state;
   const found = new Cluster(given, spec);
-  const rebuild = await found.despiteOutage(() => findRebuild(found, { ...asked, state: applier.state }));
+  const rebuild = await found.despiteOutage(() => findRebuild(found, { ...asked, state: applier.state }, () => found));
   const possible = [...secretsOf(finished), ...(applier.state.secrets ?? []), ...secretsOf(spec)];
   const secretsInUse = [...new Map(possible.map((each) => [each.secretName, each])).values()];
   const blank = rebuild?.claims.map(({ metadata }) => metadata.uid!);

@@ -1,7 +1,6 @@
 import { certificateName, type EtcdSpec, issuerName, ownCertificates, ownIssuerOf, type TlsSpec } from "../../config";
 import type { CertificateSecret } from "../certificates";
-import type { Request } from "../requests";
-import type { TrustFacts } from "../update";
+import type { Rebuild, RebuildRequest, TrustFacts } from "../update";
 import type { SecretVersions } from "../users";
 
 /** What a driver without Pulumi's state keeps from one update to the next. */
@@ -19,24 +18,28 @@ export interface UpdateState {
   /** Fingerprints of the certificates of `tls.secrets`, by alias. */
   leaves?: Record<string, string> | undefined;
   passwords?: SecretVersions | undefined;
-  /** While a cluster is rebuilt: the uids of the PVCs on which its members have found no data. */
+  /** See `RebuildRequest`. */
   blank?: string[] | undefined;
 }
 
 /** An update that runs in one process. */
-export interface WholeRequest {
+export interface WholeRequest extends RebuildRequest {
   spec: EtcdSpec;
   owner: string;
   state: UpdateState;
-  /** Whether a cluster without any data starts empty. */
-  startsEmpty?: boolean | undefined;
-  /** One-time requests of earlier configs, which the cluster's own record lacks if the cluster was lost. */
-  earlier?: Request[] | undefined;
   /** Whether the members form a new cluster, so that the last config says nothing about them. */
   isNew?: boolean | undefined;
 }
 
 export type AskedUpdate = Omit<WholeRequest, "state">;
+
+/** The request for a new cluster. Without a previous config, the engine lets members without data start. */
+export function rebuilding<Request extends WholeRequest>(request: Request, rebuild: Rebuild | undefined): Request {
+  const { spec } = request;
+  if (!rebuild || rebuild.restores) return request;
+  const { restore: _, ...backup } = spec.backup ?? {};
+  return { ...request, spec: spec.backup ? { ...spec, backup } : spec, isNew: true };
+}
 
 export function previousOf({ state, isNew }: WholeRequest): EtcdSpec | undefined {
   return isNew ? undefined : state.finished;

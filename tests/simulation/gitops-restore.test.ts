@@ -133,7 +133,7 @@ describe("a lost cluster", () => {
     expect(story.lines.join("\n")).toMatch(/the CA changes. Restart the clients/);
     expect(story.lines.join("\n")).not.toMatch(/no client (loses|is known)/);
     const { data } = story.world.configMaps.get("db-trust-bundle");
-    expect(shop.pods.map(({ loaded }) => loaded.trust)).toEqual([data["ca.crt"], data["ca.crt"]]);
+    expect(shop.pods.map(({ process }) => process.bundle)).toEqual([data["ca.crt"], data["ca.crt"]]);
   });
 
   test("does not form because `new` is still set", async () => {
@@ -157,7 +157,7 @@ describe("a lost cluster", () => {
     expect(story.world.jobs.restored).toBe(snapshot);
   });
 
-  test("on static volumes needs `discard`", async () => {
+  test("on static volumes needs `discard`, and deletes them only after the snapshot has passed its test", async () => {
     const { story, snapshot } = await withSnapshot();
     for (const ordinal of [0, 1, 2]) story.world.volumes.leave(ordinal, "static volume");
     loseCluster(story);
@@ -165,9 +165,16 @@ describe("a lost cluster", () => {
       /^ETCD_OLD_VOLUMES_FOUND.*restore\.discard.*--start-empty/s,
     );
     expect(story.applies).toEqual([]);
-    // The world takes every deletion of such a volume for a fault.
-    for (const ordinal of [0, 1, 2]) story.world.volumes.label(`data-db-${ordinal}`);
-    await story.finish(restoring(PRODUCTION, snapshot, { discard: true }));
+    const missing = restoring(PRODUCTION, "db-20200101T000000Z.db", { discard: true });
+    expect(await refusal(story.update(missing))).toMatch(/there is no snapshot/);
+    const origins = () => [0, 1, 2].map((ordinal) => story.world.volumes.originOf(`data-db-${ordinal}`));
+    expect([origins(), story.invariants.broken]).toEqual([Array(3).fill("static volume"), []]);
+    const config = restoring(PRODUCTION, snapshot, { discard: true });
+    await story.update(config);
+    // The world allows no deletion of a static volume without etcd's data.
+    expect(story.invariants.broken.splice(0).filter((line) => !line.includes("static volume"))).toEqual([]);
+    await story.expectSettled(config);
+    expect(story.world.jobs.restored).toBe(snapshot);
   });
 
   test("starts empty on request, and the option does nothing afterwards", async () => {

@@ -68,12 +68,9 @@ async function proveNeverWritten(deletion: OfClaims): Promise<string | undefined
 /** Only a member's pod shows that it has no data, so the caller has seen that before it stopped them. */
 async function proveBlank(deletion: OfClaims): Promise<string | undefined> {
   const { cluster } = deletion;
-  const { spec } = cluster;
   const [workload, pods] = await Promise.all([cluster.workload(), cluster.allPods()]);
   if (workload?.replicas !== 0 || pods.length > 0) return "the members have not stopped";
-  const isGivenUp = (claim: OfClaims["claims"][number]): boolean =>
-    spec.backup?.restore?.discard ? !isForeign(claim, spec) : holdsOnlyMemberData(claim, workload);
-  return unless(deletion, (claim) => !isVerified(claim) && isGivenUp(claim));
+  return unless(deletion, (claim) => !isVerified(claim) && holdsOnlyMemberData(claim, workload));
 }
 
 /** A restored member starts only in the `written` phase, and a learner has nothing that the voters lack. */

@@ -54,6 +54,7 @@ function describeDisasters() {
     };
     project.setProps({
       namespace: namespace(),
+      createNamespace: true,
       tls: { issuer: { generation }, clients: [{ name: "orders" }] },
       auth: {
         enabled: true,

@@ -8,6 +8,7 @@ import { DEFAULT_VERSION, parseSpec } from "../../../config";
 import { EtcdCluster } from "../../../construct";
 import { readLock, writeLock } from "../../../construct/lock-file";
 import { renderBackup } from "../../../manifests";
+import { Authority } from "../../simulation/world/pki";
 
 let folder = "";
 let lock = "";
@@ -48,7 +49,8 @@ test.each([false, true])("changed props change no object and no endpoint (new: %
   synthesize({ lock, new: true });
   const [before, after] = [synthesize({ lock, new: isNew }), synthesize({ lock, new: isNew, ...TLS })];
   expect([after.objects, after.etcd.endpoints]).toEqual([before.objects, before.etcd.endpoints]);
-  expect(after.etcd.clientSecretNames).toEqual({ orders: "etcd-client-orders-cert" });
+  const { clientSecretName, clientSecretNames, trustBundleName } = after.etcd;
+  expect([clientSecretName, clientSecretNames, trustBundleName]).toEqual([undefined, {}, undefined]);
   expect(after.etcd.warnings.map(({ path }) => path)).toContain("etcd:lock");
   expect(before.etcd.warnings.map(({ path }) => path)).not.toContain("etcd:lock");
   expect(printed.at(-1)).toMatch(/^shop\/etcd: lock = .*Run `npx pulumi-etcd-update`/);
@@ -63,6 +65,39 @@ test("the first lock has the pod template of an app without one, and patches app
   expect(template(locked).spec.priority).toBe(1);
 });
 
+test.each([
+  [{}, "production"],
+  [{ name: "other" }, "staging"],
+])("a lock file that was copied from another cluster is an error until it is deleted: %j in %s", (props, namespace) => {
+  synthesize({ lock, new: true }, "staging");
+  const copy = () => synthesize({ lock, new: true, ...props }, namespace).etcd.workload.metadata;
+  expect(copy).toThrow(/^ETCD_LOCK_FILE: .* belongs to the cluster staging\/etcd.*delete it/);
+  rmSync(lock);
+  expect(copy()).toMatchObject({ name: "etcd", namespace, ...props });
+});
+
+test("the trust bundle stays missing if the CA is passed after the lock file was created", () => {
+  const props = { lock, new: true, tls: { issuerRef: { name: "corp" } } };
+  synthesize(props);
+  const ca = Authority.root("corp").certificate;
+  expect(synthesize({ ...props, ca }).etcd.missing[0].why).toContain("delete that file first");
+  rmSync(lock);
+  expect(synthesize({ ...props, ca }).etcd.missing).toEqual([]);
+});
+
+test("the alerts are escaped in a Helm chart, and nowhere else", () => {
+  const alerts = () => {
+    const chart = new Chart(new App({ outdir: join(folder, "templates") }), "shop");
+    new EtcdCluster(chart, "etcd", { lock, new: true, monitoring: { podMonitor: {}, rules: {} } });
+    return JSON.stringify(chart.toJson());
+  };
+  const plain = alerts();
+  writeFileSync(join(folder, "Chart.yaml"), "");
+  const parts = alerts().split("{{`{{`}}");
+  expect([plain.includes("{{ $value"), parts.some((part) => part.includes("{{"))]).toEqual([true, false]);
+  expect(parts.join("{{")).toBe(plain);
+});
+
 test("the chart's namespace counts with a lock file, and moves no cluster without one", () => {
   const { objects, etcd } = synthesize({ lock, new: true }, "staging");
   expect(new Set(objects.map(({ metadata }) => metadata.namespace))).toEqual(new Set(["staging"]));
@@ -70,7 +105,6 @@ test("the chart's namespace counts with a lock file, and moves no cluster withou
     false,
     expect.stringContaining(".staging."),
   ]);
-  expect(synthesize({ lock }, "production").etcd.workload.metadata.namespace).toBe("staging");
   const released = synthesize({ version: "3.7.5" }, "staging").etcd;
   expect([released.workload.metadata.namespace, released.warnings.map(({ path }) => path)]).toEqual([
     "etcd",

@@ -3,6 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
 import { run } from "../../../../commands/synth/command";
+import { DEFAULT_VERSION, parseSpec } from "../../../../config";
+import { readLock, writeLock } from "../../../../construct/lock-file";
 import { captured } from "../captured";
 
 const folder = mkdtempSync(join(tmpdir(), "synth-"));
@@ -80,4 +82,21 @@ test("the guide for GitOps writes into no folder of a clone's source", () => {
   const folders = [...page.matchAll(/ -o (\S+)/g)].map(([, name]) => name);
   expect(folders).not.toEqual([]);
   expect(folders.filter((name) => existsSync(join(root, name, "index.ts")))).toEqual([]);
+});
+
+test("with a lock file, --restore and --stopped ignore changes that no update has made", async () => {
+  const lock = join(folder, "etcd.lock.json");
+  await objects({ backup }, "--lock", lock, "--new");
+  const pending = { backup, tls: { issuer: {} }, replicas: 5, version: "3.6.14", workload: "PetSet" };
+  const expectLocked = async () => {
+    const pods = writers(await objects(pending, "--lock", lock, "--restore", "a.db"));
+    expect(pods.map(flag("initial-advertise-peer-urls"))).toEqual(Array(3).fill(expect.stringContaining("=http://")));
+    expect(pods[0].spec.initContainers[1].image).toContain(DEFAULT_VERSION);
+  };
+  await expectLocked();
+  const stopped = await objects(pending, "--lock", lock, "--stopped");
+  expect(stopped.find(({ kind }) => kind === "StatefulSet").spec.replicas).toBe(0);
+  // An update has begun, but has not reached the workload yet.
+  writeLock(lock, { ...readLock(lock), serial: 1, spec: parseSpec({ ...pending, workload: "StatefulSet" }).spec });
+  await expectLocked();
 });

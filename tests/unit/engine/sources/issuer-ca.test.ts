@@ -202,7 +202,8 @@ test("without cert-manager, there are no probes to delete", async () => {
   const { faults, world } = new Scenario(spec);
   world.served.delete("cert-manager.io/v1 Certificate");
   await faults.run((ports) => deleteProbes({ ports, spec }));
-  expect(faults.calls).toBe(1);
+  // It only asks whether the kind exists, and whether it may list.
+  expect(faults.calls).toBe(2);
 });
 
 test("without the right to list Secrets, no probes are deleted", async () => {

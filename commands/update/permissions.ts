@@ -3,7 +3,6 @@ import { type RbacPermission, restartPermissions } from "../../engine";
 
 /** The resources that only the user's pipeline writes. docs/gitops.md lists them. */
 export const APPLIED = [
-  "namespaces",
   "services",
   "poddisruptionbudgets",
   "networkpolicies",
@@ -17,6 +16,7 @@ export const APPLIED = [
 
 /** Whether the command needs a permission of a Pulumi update. `finished`: the config of the last update. */
 export function isNeeded({ resource, verb }: RbacPermission, spec: EtcdSpec, finished: EtcdSpec): boolean {
+  if (resource === "namespaces") return false;
   if (verb === "get") return true;
   // The update tests an issuer or a new request with a Certificate of its own, and annotates those that it rotates.
   if (resource === "certificates") return verb === "list" || !spec.tls?.issuer || !same(finished.tls, spec.tls);

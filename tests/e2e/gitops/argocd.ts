@@ -41,7 +41,11 @@ export class ArgoCd {
       metadata: own("argocd-secret"),
       stringData: { "server.secretkey": "test" },
     });
-    const anywhere = { sourceRepos: ["*"], destinations: [{ server: "*", namespace: "*" }] };
+    const anywhere = {
+      sourceRepos: ["*"],
+      destinations: [{ server: "*", namespace: "*" }],
+      clusterResourceWhitelist: [{ group: "*", kind: "*" }],
+    };
     await kube.apply({ apiVersion: API, kind: "AppProject", metadata: own("default"), spec: anywhere });
     const spec = {
       project: "default",

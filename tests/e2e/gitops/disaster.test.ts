@@ -54,7 +54,6 @@ function describeDisasters() {
     };
     project.setProps({
       namespace: namespace(),
-      createNamespace: true,
       tls: { issuer: { generation }, clients: [{ name: "orders" }] },
       auth: {
         enabled: true,
@@ -137,7 +136,7 @@ function describeDisasters() {
       await ctl("put", "/orders/1", "paid");
       await k("create", "job", "--from=cronjob/etcd", "last");
       await k("wait", "job/last", "--for=condition=Complete", "--timeout=3m");
-      [snapshot] = /etcd-\S+\.db/.exec(await k("logs", "job/last", "-c", "keep"));
+      [snapshot] = /etcd-\S+\.db/.exec(await k("logs", "job/last"));
     },
     STEP_MS,
   );

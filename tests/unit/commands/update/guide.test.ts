@@ -27,7 +27,7 @@ test("the apply command for Argo CD and Flux pushes although somebody else has p
 
 test("the command asks for no write access to what the guide says that it only reads", () => {
   const readOnly = /only needs to read (.*?)\./s.exec(guide)[1].match(/(?<=`)[a-z]+(?=`)/g);
-  expect(["namespaces", ...readOnly].sort()).toEqual(APPLIED.toSorted());
+  expect(readOnly.toSorted()).toEqual(APPLIED.toSorted());
   const { spec } = parseSpec({
     tls: { issuer: {} },
     backup: { schedule: "@daily", restore: { snapshot: "a.db" } },
@@ -37,5 +37,6 @@ test("the command asks for no write access to what the guide says that it only r
   });
   const asked = neededPermissions(spec).filter((each) => isNeeded(each, spec, parseSpec({}).spec));
   expect(asked.filter(({ resource, verb }) => readOnly.includes(resource) && verb !== "get")).toEqual([]);
+  expect(asked.map(({ resource }) => resource)).not.toContain("namespaces");
   expect(asked).toContainEqual(expect.objectContaining({ resource: "certificates", verb: "create" }));
 });

@@ -54,6 +54,7 @@ export {
   DeadlineError,
   early,
   FatalError,
+  managersOf,
   markInstance,
   Refusal,
   readBundle,

@@ -3,6 +3,7 @@ import { digestOf, forLock, type Lock, requestsOf } from "../../construct/lock";
 import { Cluster, contains, DeadlineError, FatalError, type KubeCluster, type KubePorts, tolerate } from "../../engine";
 import { type KubeObject, objectKey, withResets } from "../../manifests";
 import { deleteRemoved, unapplied } from "./applied";
+import { BLOCKED_SYNC, closeAhead, hasUnreadyMember } from "./blocked-sync";
 import type { Operator } from "./ports";
 import { type UpdateRecord, writeRecord } from "./record";
 import type { Start } from "./start";
@@ -10,8 +11,8 @@ import type { Start } from "./start";
 /** Each poll renews the Lease, which expires after 15 s. */
 const POLL = { firstMs: 100, longestMs: 2000, explainEveryMs: 30_000 };
 
-const BLOCKED_SYNC =
-  ". A member is not ready, so an earlier sync may be waiting for it. With Argo CD, end that sync: `argocd app terminate-op APP`";
+/** How long a controller gets to close the bootstrap settings, and then to undo it if the command has closed them. */
+const AHEAD = { afterMs: 15_000, holdMs: 10_000 };
 
 /**
  * Writes objects to the lock file, from which the user's own pipeline applies them. The record in the cluster is
@@ -115,10 +116,10 @@ export class Pipeline {
 
   /** Waits without a limit unless `--timeout` is set, because a review may take days. */
   private async awaitApplied(change: string, keys: string[]): Promise<void> {
-    const { kube, clock, report } = this.ports;
-    const { timeoutMs = Number.POSITIVE_INFINITY, server } = this.operator;
+    const { kube, clock } = this.ports;
     const start = clock.monotonic();
     let [left, endedAt, explainAt] = [keys, Number.POSITIVE_INFINITY, start + POLL.explainEveryMs];
+    let closedAt: number | undefined;
     this.applies++;
     const running = this.operator.apply(change).then(() => {
       endedAt = clock.monotonic();
@@ -128,19 +129,28 @@ export class Pipeline {
       else await clock.sleep(Math.min(POLL.longestMs, POLL.firstMs + (clock.monotonic() - endedAt) / 8));
       left = (await unapplied(kube, this.lock, keys).catch(tolerate("unreached"))) ?? left;
       const now = clock.monotonic();
-      if (left.length === 0 && endedAt <= now) break;
-      const awaited = left.length > 0 ? `${left.join(", ")} to be applied at ${server}` : "the apply command to end";
-      if (now - start >= timeoutMs)
-        throw new FatalError(
-          "ETCD_NOT_APPLIED",
-          `waited ${Math.round((now - start) / 1000)} s for ${awaited}. Run the update again, which continues from here`,
-        );
-      if (now < explainAt) continue;
-      const isDown = (await this.cluster.allPods().catch(tolerate("unreached")))?.some(({ ready }) => !ready);
-      report.progress?.(`waiting for ${awaited}${isDown && left.length > 0 ? BLOCKED_SYNC : ""}`);
-      explainAt = now + POLL.explainEveryMs;
+      if (left.length === 0 && Math.max(endedAt, closedAt === undefined ? 0 : closedAt + AHEAD.holdMs) <= now) break;
+      const mayClose = closedAt === undefined && now >= endedAt + AHEAD.afterMs;
+      if (mayClose && (await closeAhead(this.cluster, this.lock, left).catch(tolerate("unreached")))) closedAt = now;
+      else if (await this.explain(left, now - start, now >= explainAt)) explainAt = now + POLL.explainEveryMs;
     }
     this.pausedMs += clock.monotonic() - start;
+  }
+
+  /** Throws after the timeout. Otherwise says what is awaited if that `isDue`, and returns `isDue`. */
+  private async explain(left: string[], waitedMs: number, isDue: boolean): Promise<boolean> {
+    const { timeoutMs = Number.POSITIVE_INFINITY, server } = this.operator;
+    if (waitedMs < timeoutMs && !isDue) return false;
+    const isBlocked = left.length > 0 && (await hasUnreadyMember(this.cluster).catch(tolerate("unreached")));
+    const applied = `${left.join(", ")} to be applied at ${server}${isBlocked ? `. ${BLOCKED_SYNC}` : ""}`;
+    const awaited = left.length > 0 ? applied : "the apply command to end";
+    if (waitedMs >= timeoutMs)
+      throw new FatalError(
+        "ETCD_NOT_APPLIED",
+        `waited ${Math.round(waitedMs / 1000)} s for ${awaited}. Run the update again, which continues from here`,
+      );
+    this.ports.report.progress?.(`waiting for ${awaited}`);
+    return true;
   }
 }
 

@@ -3,7 +3,7 @@ import { digestOf, issuedSecrets, type Lock, lockIdOf, withBootstrap, workloadOf
 import { LockFileError, missingLock } from "../../construct/lock-file";
 import { type LockedSource, wantedConfig } from "../../construct/locked-cluster";
 import { Cluster, type KubeCluster, type KubePorts, type LiveWorkload } from "../../engine";
-import { type KubeObject, OWNER } from "../../manifests";
+import { type KubeObject, OWNER, objectKey } from "../../manifests";
 import { adopt, hasUnmarkedData, runs } from "./adoption";
 import { unapplied } from "./applied";
 import type { Operator } from "./ports";
@@ -124,7 +124,7 @@ async function fromFile(
 ): Promise<Omit<Start, "stored">> {
   const { kube } = cluster.ports;
   const left = await unapplied(kube, file);
-  if (left.length > 0 && isAbandoned(file, record, wantedConfig(source, record.finished).spec)) {
+  if (left.length > 0 && isAbandoned(file, record, wantedConfig(source, record.finished).spec, left)) {
     const lock = { ...record.lock, serial: file.serial + 1, parent: digestOf(record.lock) };
     const rewrite = "revert the last change to the lock file, which was not applied";
     return {
@@ -141,9 +141,14 @@ async function fromFile(
   return { lock: file, objects: (bootstrap ? withBootstrap(file, bootstrap) : file).objects, record, unapplied: left };
 }
 
-/** Whether to discard the unapplied change. If a reviewer or admission policy rejected it, it must not block the fix. */
-function isAbandoned(file: Lock, record: UpdateRecord, wanted: EtcdSpec): boolean {
-  return digestOf(file) !== digestOf(record.lock) && !same(file.spec, wanted);
+/**
+ * Whether to discard the unapplied change. If a reviewer or admission policy rejected it, it must not block the fix.
+ * Members that a restore has not stopped yet have writes that it has not saved, so it must start over.
+ */
+function isAbandoned(file: Lock, record: UpdateRecord, wanted: EtcdSpec, left: string[]): boolean {
+  const workload = workloadOf(file);
+  const stops = (workload.spec as { replicas: number }).replicas === 0 && left.includes(objectKey(workload));
+  return digestOf(file) !== digestOf(record.lock) && (!same(file.spec, wanted) || (stops && !record.blank));
 }
 
 /** Uses the stored record, unless the workload was last applied from this config without a lock file. */

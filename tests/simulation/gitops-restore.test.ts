@@ -70,6 +70,34 @@ describe.each(["kubectl", "argo"])("with %s", (pipeline) => {
   });
 });
 
+describe("a controller that waits for the members before its next sync", () => {
+  const cases = {
+    "a restore": (_story, snapshot) => restoring(PRODUCTION, snapshot),
+    "a recovery": (story) => {
+      loseQuorum(story, 1);
+      return recovering(PRODUCTION, "db-1");
+    },
+    "more members": () => ({ ...PRODUCTION, replicas: 5 }),
+    "a replacement": () => ({ ...PRODUCTION, rollout: { replace: "db-1" } }),
+  };
+
+  test.each(Object.entries(cases))("does not block %s", async (_name, prepare) => {
+    const { story, snapshot } = await withSnapshot(PRODUCTION, { pipeline: "argo", hasWaves: true });
+    await story.finish(prepare(story, snapshot));
+  });
+});
+
+test("a restore that was killed before the members stopped saves their data again", async () => {
+  const { story, snapshot } = await withSnapshot();
+  story.rejects = (change) => change === "stop the members";
+  await expect(story.update(restoring(PRODUCTION, snapshot))).rejects.toThrow();
+  story.rejects = () => false;
+  story.world.timeline.advance(600_000);
+  const resumedAt = story.world.now();
+  await story.finish(restoring(PRODUCTION, snapshot));
+  expect(story.world.snapshots.saved.at).toBeGreaterThan(resumedAt);
+});
+
 test("a restore also carries out a TLS change that was merged before", async () => {
   const { story, snapshot } = await withSnapshot(PLAIN);
   await story.finish(restoring({ ...PLAIN, tls: PRODUCTION.tls }, snapshot));
@@ -281,9 +309,16 @@ describe.each(["kubectl", "argo"])("killed at every step with %s", (pipeline) =>
     (_name, prepare) =>
       everywhere(async (story, snapshot, disturb) => {
         const [config, origin] = prepare(story, snapshot);
+        const { data, raft } = story.world;
+        const begin = data.begin.bind(data);
+        data.begin = (...args) => {
+          if (data.era > 0 && raft.committed > 0)
+            story.invariants.fail("data that clients have used is restored again");
+          begin(...args);
+        };
         disturb();
         await story.finish(config);
-        expect([story.world.jobs.restored, story.world.data.era]).toEqual([origin, 1]);
+        expect(story.world.jobs.restored).toBe(origin);
       }),
     1_800_000,
   );

@@ -1,4 +1,4 @@
-import { mkdirSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../harness";
 import { kubectl } from "../harness/faults/nodes";
@@ -54,8 +54,7 @@ export class ArgoCd {
       syncPolicy: { automated: { selfHeal: true, prune: true }, syncOptions },
     };
     await kube.apply({ apiVersion: API, kind: "Application", metadata: own(NAME), spec });
-    const temporary = join(folder, "argocd");
-    mkdirSync(temporary);
+    const temporary = mkdtempSync(join(folder, "argocd-"));
     this.spawn("redis-server", "--bind 127.0.0.1 --port 26379 --appendonly no", {}, temporary);
     const server = `--address 127.0.0.1 --metrics-address 127.0.0.1 --port 28081 --metrics-port 28084 --disable-tls --redis ${REDIS}`;
     this.spawn("argocd", server, { ARGOCD_BINARY_NAME: "argocd-repo-server", TMPDIR: temporary });
@@ -114,6 +113,12 @@ export class ArgoCd {
     const patch = JSON.stringify({ status: { operationState: { phase: "Terminating" } } });
     const application = ["-n", this.scenario.namespace, "application.argoproj.io", NAME];
     await kubectl(this.scenario, "patch", ...application, "--type=merge", "-p", patch);
+  }
+
+  /** As if Argo CD were lost with the cluster. */
+  async remove(): Promise<void> {
+    this.stop();
+    await this.scenario.kube.delete(API, "Application", NAME, this.scenario.namespace);
   }
 
   stop(): void {

@@ -10,6 +10,7 @@ import { etcdctl } from "../harness/load/etcdctl";
 import { Cdk8sProject, COMMIT } from "../harness/program/cdk8s-project";
 import { ArgoCd } from "./argocd";
 
+const ARGO = { syncOptions: [], tracking: "annotation" } as const;
 const STEP_MS = 20 * 60_000;
 const ROOT = { name: "root", password: "7d1b9e3c5a8f2c4e6b0d7a9f" };
 const ORDERS = { name: "orders", password: "2f6c8a1e4b7d9c3e5a0f8b1d" };
@@ -36,7 +37,7 @@ function describeDisasters() {
     await revokeDeployer(current().kube, namespace());
     await current().kube.delete("v1", "Namespace", namespace());
   });
-  // The scenario's namespace has what survives: Argo CD and the bucket.
+  // Argo CD and the bucket are in the scenario's namespace, and etcd is in another.
   const { step, current } = onScenario({ name: "disaster", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
     await startStorage(scenario);
     await project.begin(scenario);
@@ -127,7 +128,7 @@ function describeDisasters() {
       setProps({ new: true });
       await project.shell(COMMIT);
       argo = new ArgoCd(current());
-      await argo.start(project.folder, { syncOptions: [], tracking: "annotation" });
+      await argo.start(project.folder, ARGO);
       await provide();
       await k("wait", "--for=create", "statefulset/etcd", "--timeout=2m");
       await k("wait", "statefulset/etcd", "--for=jsonpath={.status.readyReplicas}=3", "--timeout=3m");
@@ -145,8 +146,9 @@ function describeDisasters() {
     "after the namespace is lost, one update brings back the data under a new CA",
     async () => {
       const before = await trustedCa();
+      await argo.remove();
       await kubectl(current(), "delete", "namespace", namespace(), "--timeout=5m");
-      await project.shell(argo.refresh);
+      await argo.start(project.folder, ARGO);
       await provide();
       await argo.awaitWaitingSync();
       await argo.terminateSync();

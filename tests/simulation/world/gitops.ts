@@ -43,6 +43,9 @@ export class GitOpsStory extends Scenario {
   /** `kubectl` applies at once and dies with the command. `argo` applies after `reviewMs`, and prunes. */
   pipeline = "kubectl";
   reviewMs = 3000;
+  /** Whether `argo` applies no further commit until the members are ready, as with sync waves. */
+  hasWaves = false;
+  private isSyncing = false;
   /** The user's patch of the workload. */
   patch = (workload) => workload;
   /** Makes the apply command fail. */
@@ -115,6 +118,20 @@ export class GitOpsStory extends Scenario {
     this.pruned = objects;
   }
 
+  private syncInWaves() {
+    const { world } = this;
+    this.isSyncing &&= world.pods.filter(({ ready }) => ready).length < world.replicas;
+    if (this.isSyncing) return world.timeline.after(1000, () => this.syncInWaves());
+    const managedFields = [{ manager: "argocd-controller", fieldsV1: {} }];
+    this.sync(this.rendered().objects.map((each) => ({ ...each, metadata: { ...each.metadata, managedFields } })));
+    this.isSyncing = true;
+    const watch = () => {
+      this.isSyncing &&= world.pods.filter(({ ready }) => ready).length < world.replicas;
+      if (this.isSyncing) world.timeline.after(500, watch);
+    };
+    watch();
+  }
+
   private applyOne(kube, object) {
     if (!isKept(object)) return kube.apply(object.kind === "StatefulSet" ? this.patch(object) : object);
     this.kept.set(objectKey(object), object);
@@ -185,6 +202,7 @@ export class GitOpsStory extends Scenario {
     this.applies.push(change);
     if (this.rejects(change)) throw new FatalError("ETCD_NOT_APPLIED", "the apply command has failed");
     const { objects } = this.rendered();
+    if (this.hasWaves) return this.world.timeline.after(this.reviewMs, () => this.syncInWaves());
     if (this.pipeline === "argo") return this.world.timeline.after(this.reviewMs, () => this.sync(objects));
     // Only changes are points at which the command can be killed.
     this.pruned = this.pruned.filter((each) => objects.some((object) => objectKey(object) === objectKey(each)));

@@ -2,7 +2,15 @@ import { type EtcdSpec, trustBundleName } from "../../config";
 import { annotated, NOT_PRUNED } from "../../construct/appliers";
 import { isBootstrap, type Lock, scaledWorkload, workloadOf } from "../../construct/lock";
 import { type ApplyOptions, type KubePort, labellingPort, overriding, readReplacement } from "../../engine";
-import { CLIENT_STAGE, FIELD_MANAGER, type KubeObject, OWNER, renderCertificates } from "../../manifests";
+import {
+  type Bootstrap,
+  CLIENT_STAGE,
+  closedMembers,
+  FIELD_MANAGER,
+  type KubeObject,
+  OWNER,
+  renderCertificates,
+} from "../../manifests";
 import { isNeeded } from "./permissions";
 import type { UpdateRecord } from "./record";
 
@@ -64,6 +72,11 @@ export function gitOpsPort(kube: KubePort, spec: EtcdSpec, locked: LockedObjects
   return labellingPort(port, spec);
 }
 
+function bootstrapText(data: Bootstrap): string {
+  if (closedMembers(data)) return "close the bootstrap settings";
+  return data.ETCD_INITIAL_CLUSTER_STATE === "new" ? "let the members form a cluster" : "let a new member join";
+}
+
 function scaleText(replicas: number): string {
   return replicas === 0 ? "stop the members" : `run ${replicas === 1 ? "1 member" : `${replicas} members`}`;
 }
@@ -76,7 +89,7 @@ function changeOf(object: KubeObject, spec: EtcdSpec): string | undefined {
     const isBridge = template.metadata.annotations?.[CLIENT_STAGE] === "bridge";
     return `update the ${kind}${isBridge ? ", whose members accept both TLS and plaintext" : ""}`;
   }
-  if (isBootstrap(object, spec)) return "update the bootstrap settings";
+  if (isBootstrap(object, spec)) return bootstrapText(object.data as Bootstrap);
   if (kind === "ConfigMap" && metadata.name === trustBundleName(spec)) return "update the trust bundle";
   const isOwn = kind === "Certificate" && renderCertificates(spec).some((each) => each.metadata.name === metadata.name);
   return isOwn ? `restore the Certificate ${metadata.name}` : undefined;

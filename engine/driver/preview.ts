@@ -65,6 +65,8 @@ export async function previewUpdate(given: DriverPorts, request: PreviewRequest)
   const asNew = rebuilding(request, rebuild);
   const hidden = new Cluster(withoutWorkload(cluster.ports, rebuild), asNew.spec);
   const { first, second } = await previewHalves(hidden, asNew);
+  // Refuses a missing password before anything is changed.
+  if (maintainsUsers(spec) && !isReadOnly) await planAccounts(hidden.ports, spec, {});
   given.report.plan(rebuildLines(rebuild));
   await reportPlan(hidden, withWaitingClients(joinHalves(first, second), spec), {
     previous: previousOf(asNew),

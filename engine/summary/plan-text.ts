@@ -58,8 +58,8 @@ function section(title: string, lines: string[]): string[] {
   return lines.length > 0 ? [title, ...lines.map((line) => `  ${line}`)] : [];
 }
 
-function headline({ steps, cost }: PlanSummary): string {
-  if (steps.some(({ kind }) => kind === "start-over")) return "the cluster is created again";
+function headline({ steps, cost, isRebuild }: PlanSummary): string {
+  if (isRebuild || steps.some(({ kind }) => kind === "start-over")) return "the cluster is created again";
   const all = rollingRestartsIn(steps);
   const count = all.filter(([first]) => first!.rolling.reason !== "repair").length;
   // A member that is running between two crashes has no restart step yet.

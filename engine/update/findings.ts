@@ -17,6 +17,8 @@ export interface Findings {
   outage?: string;
   /** Whether the update may have steps that this preview could not see. */
   isPartial?: true;
+  /** Whether a cluster that has lost all its data is created again. */
+  isRebuild?: true;
 }
 
 /** Collects steps and notes from the parts that the preview shows, and warnings from all parts. */

@@ -104,6 +104,16 @@ test("a restore also carries out a TLS change that was merged before", async () 
   expect(story.world.jobs.restored).toBe(snapshot);
 });
 
+test("the advice for a lost quorum works although an earlier restore is still in the props", async () => {
+  const { story, snapshot } = await withSnapshot();
+  await story.finish(restoring(PRODUCTION, snapshot));
+  loseQuorum(story, 1);
+  await refusal(story.update(restoring(PRODUCTION, snapshot), { isPreview: true }));
+  const [, member] = /remove etcd:backup.restore, .* name (\S+) in etcd:rollout.recover/.exec(story.warnings.join());
+  await story.finish(recovering(PRODUCTION, member));
+  expect(story.world.jobs.restored).toBe("data-db-1");
+});
+
 test("a damaged snapshot stops no member", async () => {
   const { story, snapshot } = await withSnapshot();
   story.world.snapshots.files.get(snapshot).damaged = true;
@@ -162,6 +172,14 @@ describe("a lost cluster", () => {
     expect(story.lines.join("\n")).not.toMatch(/no client (loses|is known)/);
     const { data } = story.world.configMaps.get("db-trust-bundle");
     expect(shop.pods.map(({ process }) => process.bundle)).toEqual([data["ca.crt"], data["ca.crt"]]);
+  });
+
+  test("is left alone while a user's Secret is missing", async () => {
+    const config = { ...PRODUCTION, auth: { ...PRODUCTION.auth, users: [{ name: "orders", secretName: "orders" }] } };
+    const { story, snapshot } = await withSnapshot();
+    loseCluster(story);
+    expect(await refusal(story.update(restoring(config, snapshot)))).toContain("Secret data/orders does not exist");
+    expect(story.applies).toEqual([]);
   });
 
   test("does not form because `new` is still set", async () => {

@@ -31,7 +31,8 @@ export async function lostDataCause(observation: Observation): Promise<string | 
   if (ledger.restoring || (source !== undefined && !entryFor(ledger, dataRequest(source)))) return cause;
   const { startEmpty } = terms();
   const withoutData = `restore a snapshot${startEmpty ? `, or ${startEmpty}` : ""}`;
-  const fix = found.values ? `name ${found.values} in ${keyName("rollout.recover")}` : withoutData;
+  const first = cluster.spec.backup?.restore ? `remove ${keyName("backup.restore")}, whose data is older, and ` : "";
+  const fix = found.values ? `${first}name ${found.values} in ${keyName("rollout.recover")}` : withoutData;
   return `${cause}. If no volume comes back, ${fix}: see ${cluster.platform.words.lostMajority}`;
 }
 

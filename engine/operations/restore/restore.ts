@@ -246,7 +246,8 @@ export class DataRestore {
     if (request) await changeLedger(cluster, (ledger) => withEntry(ledger, { ...request, declined: message }));
     await this.undoTrial();
     await this.end((ledger) => ledger);
-    const reason = `${message}. No member was touched`;
+    const isStopped = this.observation.workload?.declared !== undefined && this.observation.workload.replicas === 0;
+    const reason = `${message}. ${isStopped ? "The members stay stopped until a restore succeeds" : "No member was touched"}`;
     throw new FatalError("ETCD_RESTORE_FAILED", request ? skipWarning(request, this.ledger, reason) : reason);
   }
 

@@ -11,6 +11,7 @@ export function withWaitingClients(found: Findings, spec: EtcdSpec): Findings {
   const stale = `the CA changes. Restart the clients that have loaded the old one, unless ${keyName("tls.clients")}[].restart lists them, and give clients outside the cluster ${terms().caBundle} and new certificates`;
   return {
     ...found,
+    isRebuild: true,
     outage: "clients cannot connect until the first member serves",
     steps: [...steps, ...listed(spec).map(signInStep)],
     warnings: isOtherCa ? [...warnings, stale] : warnings,

@@ -46,8 +46,9 @@ export function rebuildLines({ workload, claims, restores, emptied }: Rebuild): 
   const names = (all: KubeObject[]): string => all.map(({ metadata }) => metadata.name).join(", ");
   const others = restores ? claims.filter((claim) => !emptied.includes(claim)) : [];
   return [
-    `No member has any data, so the cluster is created again ${restores ? "from the snapshot" : "without any"}:`,
+    `No member has any data, so the cluster ${restores ? "starts from the snapshot" : "starts empty"}:`,
     workload.replicas > 0 ? "  the members stop first" : "  the members are stopped",
+    ...(restores ? [] : ["  they form a new cluster, which gets the users of the config"]),
     ...(emptied.length > 0 ? [`  their empty volumes are deleted: ${names(emptied)}`] : []),
     ...(others.length > 0 ? [`  once the snapshot is verified, these volumes are deleted: ${names(others)}`] : []),
   ];

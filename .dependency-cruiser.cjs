@@ -70,7 +70,8 @@ const MAY_USE = {
     ...FOR_ACTIONS,
     ...engine("applications", "certificates", "sources", "repair", "users", "operations/snapshot"),
   ],
-  "engine/hosts": [...FOR_ACTIONS, "engine/certificates"],
+  "engine/adoption": ["config", "manifests", "engine/x509"],
+  "engine/hosts": [...FOR_ACTIONS, "engine/adoption", "engine/certificates"],
   "engine/update": [
     ...FOR_ACTIONS,
     ...engine("applications", "certificates", "sources", "tls", "hosts", "operations", "scheduling", "users"),
@@ -80,7 +81,7 @@ const MAY_USE = {
     ...BASE,
     ...engine("certificates", "checks", "data", "hosts", "operations/peers", "sources", "summary", "update", "users"),
   ],
-  "engine/adapters": ["config", "manifests", "engine/x509"],
+  "engine/adapters": ["config", "manifests", "engine/x509", "engine/adoption"],
   components: ["config", "manifests", "engine", "engine/adapters"],
   "components/state": ["config", "manifests"],
   "components/arguments": ["config", "manifests"],
@@ -131,6 +132,7 @@ const DOORS = [
   "manifests/hosts",
   ...engine("action", "cluster", "certificates", "checks", "data", "hosts", "repair", "requests", "sources", "tls"),
   ...engine(
+    "adoption",
     "applications",
     "members",
     "members/stop",

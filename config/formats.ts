@@ -103,3 +103,12 @@ export function compareVersions(left: readonly number[], right: readonly number[
   const index = left.findIndex((part, i) => part !== right[i]);
   return index < 0 ? 0 : left[index]! - right[index]!;
 }
+
+/** Whether only the host itself can reach this address or name. */
+export function isLoopback(host: string): boolean {
+  return /^(localhost|127\.[\d.]+|::1)$/.test(host);
+}
+
+export function isSystemUser(text: string): boolean {
+  return /^[a-z_][a-z0-9_-]{0,31}$/.test(text);
+}

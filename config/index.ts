@@ -25,7 +25,17 @@ export type { CheckName } from "./check-names";
 export * from "./common-metadata";
 export { calendarOf, longestPause } from "./cron";
 export { CodedError, type CodedProblem, codedProblem, type FailureCode, withCode, withoutCode } from "./failure-codes";
-export { canonicalIp, durationMinutes, durationSeconds, hoursOf, isDnsLabel, quantityValue } from "./formats";
+export {
+  canonicalIp,
+  durationMinutes,
+  durationSeconds,
+  hoursOf,
+  isDnsLabel,
+  isDnsSubdomain,
+  isLoopback,
+  isSystemUser,
+  quantityValue,
+} from "./formats";
 export { goBoolean, goDuration } from "./go-values";
 export {
   CIPHER_SUITES,

@@ -1,5 +1,5 @@
-import { canonicalIp } from "./formats";
-import type { CertificateSource, EtcdSpec, IssuerSpec, LeafAlias, Scheme } from "./types";
+import { canonicalIp, isDnsSubdomain } from "./formats";
+import type { CertificateSource, EtcdSpec, HostSpec, IssuerSpec, LeafAlias, Scheme } from "./types";
 
 /** The fields of the spec that determine names and addresses. */
 export type Identity = Pick<EtcdSpec, "name" | "namespace" | "clusterDomain" | "hosts">;
@@ -49,11 +49,12 @@ export function isSnapshot(value: string): boolean {
 
 /**
  * The name that clients and peers verify in the member's certificates. In Kubernetes: the fully qualified DNS name under the
- * headless Service, which survives restarts. On hosts: the host's name in the config.
+ * headless Service, which survives restarts. On hosts: the host's name in the config, or its address if a
+ * certificate cannot have that name.
  */
 export function memberHost(spec: Identity, ordinal: number): string {
   const host = spec.hosts?.members[ordinal];
-  if (host) return host.name;
+  if (host) return isDnsSubdomain(host.name) ? host.name : host.address;
   return `${memberName(spec, ordinal)}.${headlessServiceName(spec)}.${spec.namespace}.svc.${spec.clusterDomain}`;
 }
 
@@ -62,10 +63,21 @@ export function memberDnsNames(spec: Identity, ordinal: number): string[] {
   return [memberHost(spec, ordinal), `${memberName(spec, ordinal)}.${headlessServiceName(spec)}.${spec.namespace}.svc`];
 }
 
-/** Address that clients and peers connect to, as written in URLs. */
+/** Address that peers connect to, as written in URLs. */
 export function memberAddress(spec: Identity, ordinal: number): string {
   const host = spec.hosts?.members[ordinal];
   return host ? inUrl(host.address) : memberHost(spec, ordinal);
+}
+
+/** Address that clients connect to, as written in URLs. */
+export function clientAddress(spec: Identity, ordinal: number): string {
+  const address = spec.hosts?.members[ordinal]?.clientAddress;
+  return address === undefined ? memberAddress(spec, ordinal) : inUrl(address);
+}
+
+/** The IP addresses on which a host's member listens for clients, apart from the loopback address that it adds. */
+export function clientListeners({ listenAddress, clientListenAddresses }: HostSpec): string[] {
+  return clientListenAddresses ?? [listenAddress];
 }
 
 /** An address as written in URLs: IPv6 in brackets. */
@@ -88,7 +100,7 @@ export function peerUrl(spec: Identity, ordinal: number, scheme: Scheme): string
 }
 
 export function clientUrl(spec: Identity, ordinal: number, scheme: Scheme): string {
-  return `${scheme}://${memberAddress(spec, ordinal)}:${CLIENT_PORT}`;
+  return `${scheme}://${clientAddress(spec, ordinal)}:${CLIENT_PORT}`;
 }
 
 /** URL of the Service for clients. */

@@ -17,12 +17,16 @@ export interface HostsSpec {
 }
 
 export interface HostSpec {
-  /** Name of the member in etcd, and the name that is verified in its certificates. */
+  /** Name of the member in etcd. If it is a DNS name, it is verified in the member's certificates. */
   name: string;
-  /** IP address or DNS name that peers and clients connect to. */
+  /** IP address or DNS name that peers connect to. */
   address: string;
   /** IP address that etcd listens on; `0.0.0.0` and `::` mean all addresses. */
   listenAddress: string;
+  /** IP address or DNS name that clients connect to. Absent: `address`. */
+  clientAddress?: string | undefined;
+  /** IP addresses that etcd listens on for clients. Absent: `listenAddress`. */
+  clientListenAddresses?: string[] | undefined;
 }
 
 /**
@@ -36,6 +40,8 @@ export interface HostsAccess {
   upload?: { file: string; sha256: string };
   /** Whether to adopt members that were set up by other means, or the owner to adopt them from. */
   adopt?: boolean | string;
+  /** The names of the differences that an adoption may make. */
+  acceptChanges?: string[];
   protect?: boolean;
   /** Accepts that all hosts have lost their data. */
   discardData?: string;

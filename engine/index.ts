@@ -77,7 +77,7 @@ export {
   withLiveBackupClaim,
 } from "./data";
 export * from "./driver";
-export { destroyHosts, type HandedCertificates, type HandedLeaf, type HostsRequest } from "./hosts";
+export { destroyHosts, type HandedCertificates, type HandedLeaf, type HostsRequest, runningUser } from "./hosts";
 export { clearLeftPlace, findSeeded, foreignClaimsWarning, isUnformed, isVacant } from "./operations/create";
 export { abortMigration, hasVoted, isMigrating, leaveMigration, withLiveMigration } from "./operations/migrate";
 export {

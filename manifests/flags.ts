@@ -65,14 +65,18 @@ function peerTlsFlags(place: MemberPlace, stage: PlaneStage): string[] {
  * port cannot serve both, so on that stage the HTTP port becomes a second client port, and its clients keep their
  * address.
  */
-function clientUrlFlags({ listen, host }: MemberPlace, stage: PlaneStage, httpPort: number | undefined): string[] {
+function clientUrlFlags(
+  { listen, host, clientHost = host }: MemberPlace,
+  stage: PlaneStage,
+  httpPort: number | undefined,
+): string[] {
   const schemes = { plain: ["http"], bridge: ["https", "http"], tls: ["https"] }[stage];
   const urls = (hosts: string[], port = CLIENT_PORT) =>
     schemes.flatMap((scheme) => hosts.map((each) => `${scheme}://${each}:${port}`)).join(",");
   const local = stage === "tls" && listen.plaintext ? `,http://${listen.plaintext}:${CLIENT_PORT}` : "";
   const [listened, advertised] = [
     `--listen-client-urls=${urls(listen.client)}${local}`,
-    `--advertise-client-urls=${urls([host])}`,
+    `--advertise-client-urls=${urls([clientHost])}`,
   ];
   if (httpPort === undefined) return [listened, advertised];
   const forHttp = urls(listen.client, httpPort);

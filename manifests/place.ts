@@ -26,6 +26,8 @@ export interface MemberPlace {
   name: string;
   /** Host in the URLs that the member advertises. */
   host: string;
+  /** Host in the URLs for clients, if it differs. */
+  clientHost?: string;
   /** Hosts in the URLs on which the member listens. `plaintext`: a host that serves plaintext on every stage. */
   listen: { client: string[]; peer: string; metrics: string; plaintext?: string };
   dataDir: string;

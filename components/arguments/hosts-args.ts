@@ -35,13 +35,15 @@ export interface EtcdHostsKeys {
   service?: string | undefined;
   /** `true` adopts an etcd already running on the hosts, installed by hand or from a package, and keeps its data and members. An owner ID, as shown in the preview, adopts a cluster from another stack or a lost state. Remove the key afterwards: while it is `true`, `defaults: 2` does not turn on `tls.peer.membersOnly`. */
   adopt?: boolean | string | undefined;
+  /** Names of the changes that an adoption may make, as its preview prints them. Any other change stops the preview. Remove the key together with `adopt`. */
+  acceptChanges?: pulumi.Input<pulumi.Input<string>[]> | undefined;
   /** Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`. Default: false, or true with `defaults: 2`. */
   protect?: boolean | undefined;
   /** Lets a cluster start empty after all hosts have lost their data. The preview prints the value, which works only once. */
   discardData?: pulumi.Input<string> | undefined;
   /** Whether `installScripts` and `cloudInits` start a new cluster only if all hosts confirm that they have no data. A change rewrites both outputs, which may replace machines. Default: `true`, or `false` in a stack created by a release without this key. */
   rollCall?: pulumi.Input<boolean> | undefined;
-  /** System user that etcd runs as. It is created if missing. Changing it triggers a rolling restart. Default: `"etcd"`. */
+  /** System user that etcd runs as. It is created if missing. Changing it triggers a rolling restart. An adopted cluster keeps its user unless you set this key. Default: `"etcd"`. */
   user?: pulumi.Input<string> | undefined;
   /** TLS for client and peer connections, with the cluster's own CA or with certificates that the program supplies. Without it, both are plaintext. */
   tls?: HostTlsArgs | undefined;
@@ -242,12 +244,16 @@ export interface HostSshArgs {
 }
 
 export interface HostHostArgs {
-  /** Name of the member, and of the host in its certificates. */
+  /** Name of the member. If it is a DNS name, the certificates have it, too. */
   name: string;
-  /** IP address or DNS name that peers and clients connect to. */
+  /** IP address or DNS name that peers connect to. Clients use it, too, unless `clientAddress` is set. */
   address: pulumi.Input<string>;
   /** IP address that etcd listens on. Default: `address`, or all addresses if `address` is a DNS name. */
   listenAddress?: pulumi.Input<string> | undefined;
+  /** IP address or DNS name that clients connect to, if they use another network than the peers. The member advertises it, and the `endpoints` output and the certificates have it. Default: `address`. */
+  clientAddress?: pulumi.Input<string> | undefined;
+  /** IP addresses that etcd listens on for clients, besides 127.0.0.1. Default: `clientAddress`, or all addresses if that is a DNS name. Without `clientAddress`, it is `listenAddress`. */
+  clientListenAddresses?: pulumi.Input<pulumi.Input<string>[]> | undefined;
   /** Per-host overrides of the top-level `ssh` settings. A key's default applies only if neither sets it. */
   ssh?: HostHostSshArgs | undefined;
   /** Marks the machine as permanently lost, so that `pulumi destroy` skips it. While it is set, updates do not change any host. */

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type EtcdSpec, endpointsOf, httpEndpointsOf } from "../../config";
+import { certificateOf, type EtcdSpec, endpointsOf, httpEndpointsOf } from "../../config";
 import { cloudInit, installScript, smallCloudInit } from "../../manifests";
 import type { EtcdHostsKeys } from "../arguments/hosts-args";
 import { mapInput } from "../arguments/inputs";
@@ -101,10 +101,10 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     const argument = keys.protect == null ? undefined : Boolean(protect);
     const protection = (protectOf(this, argument) ?? protect) && { protect: true };
     const machines = findMachines(args.hosts, opts?.dependsOn);
-    const { tls, extraArgs, extraEnv, settings, binary } = keys;
     const adopting = {
-      program: { hosts: keys.hosts, tls, extraArgs, extraEnv, settings, binary },
+      program: keys,
       hasCaKey: caKey != null,
+      ownClientName: mapInput(hosts.real, ({ own }) => certificateOf(own, "client")?.commonName),
     };
     const rollout = new HostRollout(
       name,
@@ -120,6 +120,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
         rootPassword: handedPassword(name, rootPassword),
         adopting: keys.adopt ? mapInput(access, ({ adopt }) => (adopt === true ? adopting : undefined)) : undefined,
         ca,
+        hasDefaultUser: keys.user == null || mapInput(keys.user, (user) => user == null),
         defaultVersion: offeredVersion(keys),
         ...machineInputs(machines, hosts.shape.spec.replicas),
       },

@@ -13,7 +13,7 @@ export interface FoundMachine extends Machine {
 }
 
 /** The host fields, besides the address, that identify its machine. Login settings do not. */
-const IDENTIFYING = /^(listenAddress|ssh|ssh\.(host|port|hostKey))$/;
+const IDENTIFYING = /^(listenAddress|clientAddress|ssh|ssh\.(host|port|hostKey))$/;
 
 /** The resources that represent the hosts' machines. Undefined if the arguments and options refer to no resource. */
 export function findMachines(

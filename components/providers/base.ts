@@ -219,7 +219,16 @@ function noteKeyPrefix({ keyPrefix }: CommonInputs): void {
 export type CheckResult = { inputs: Record<string, unknown>; failures: { property: string; reason: string }[] };
 
 /** Inputs that do not reach the state. */
-const ONLY_FOR_CHECK = ["dryRun", "createsNoObjects", "coming", "recorded", "ownServer", "former", "adopting"];
+const ONLY_FOR_CHECK = [
+  "dryRun",
+  "createsNoObjects",
+  "coming",
+  "recorded",
+  "ownServer",
+  "former",
+  "adopting",
+  "hasDefaultUser",
+];
 
 const NEW_FORM =
   "the update rewrites the state of this cluster's resources in the format of this release; that changes nothing in the cluster";

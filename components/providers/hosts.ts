@@ -35,12 +35,13 @@ import {
   UNKNOWN,
 } from "./base";
 import { endWithEngine } from "./engine-connection";
+import { keepUser, type UserInputs } from "./hosts-user";
 import { keepVersion, type VersionInputs } from "./hosts-version";
 import { EngineReport } from "./report";
 import type { Session } from "./session";
 import { awaitValidity } from "./validity";
 
-interface HostsInputs extends AwaitingInputs, VersionInputs {
+interface HostsInputs extends AwaitingInputs, VersionInputs, UserInputs {
   owner: string;
   /** PEM. */
   ca?: string;
@@ -55,7 +56,7 @@ interface HostsInputs extends AwaitingInputs, VersionInputs {
   /** A Pulumi secret. */
   rootPassword?: string;
   /** See `HostsRequest`. `check` removes it from the inputs. */
-  adopting?: Pick<HostsRequest, "program" | "hasCaKey">;
+  adopting?: Pick<HostsRequest, "program" | "hasCaKey" | "ownClientName">;
   /** Set by `check`, as are the fields below. */
   operation?: LastOperation["operation"];
   plan?: string[];
@@ -83,14 +84,16 @@ export const hostRollout: Methods<HostsInputs, Ports> = {
       own.report.plan([UNKNOWN_PASSWORD]);
       return {};
     }
-    const ports = withPrevious(own, olds, given, session);
-    const version = await keepVersion(ports, olds, given);
-    const news = { ...given, ...version };
-    if (goneHosts(news).length > 0) return { ...version, ...checkGivenUp(ports, olds, news) };
+    const user = await keepUser(own, olds, given);
+    const asked = { ...given, ...user };
+    const ports = withPrevious(user.spec ? portsOf(asked, session) : own, olds, asked, session);
+    const kept = { ...user, ...(await keepVersion(ports, olds, asked)) };
+    const news = { ...given, ...kept };
+    if (goneHosts(news).length > 0) return { ...kept, ...checkGivenUp(ports, olds, news) };
     const missing = await pendingPrerequisites(ports, news);
     if (missing.length > 0) {
       ports.report.plan(missing);
-      return version;
+      return kept;
     }
     if (news.dryRun && olds.spec) await announceOtherUpdate(ports, news.spec, session);
     // A preview does not know the certificates that the update creates.
@@ -123,7 +126,7 @@ export const hostRollout: Methods<HostsInputs, Ports> = {
     const status = await reportStatus(cluster, { ...request, hasWork, handed });
     const drift = [...troubles, ...status.drift, ...status.outages];
     return {
-      ...version,
+      ...kept,
       ...(hasFirstLeaves && !news.issuedWith && { hasFirstLeaves }),
       operation,
       plan,
@@ -141,6 +144,7 @@ export const hostRollout: Methods<HostsInputs, Ports> = {
     cost: unknownCost(mayRun(olds, news)),
     discarded: olds.discarded,
     keptVersion: olds.keptVersion,
+    ...(olds.keptUser && { keptUser: olds.keptUser }),
   }),
 
   // An outage that was recorded must not outlive its cause.
@@ -238,6 +242,7 @@ function requestOf(
     ownServer: ifKnown(ownServer),
     ...ifKnown(adopting),
     ca,
+    acceptChanges: access.acceptChanges,
     discardData: access.discardData,
     discarded: olds.discarded,
   };

@@ -361,7 +361,10 @@ export interface HostRolloutArgs {
   /** A Pulumi secret. */
   rootPassword?: pulumi.Input<string> | undefined;
   /** Only with `adopt: true`. */
-  adopting?: pulumi.Input<{ program: object; hasCaKey: boolean } | undefined>;
+  adopting?: pulumi.Input<
+    { program: object; hasCaKey: boolean; ownClientName?: pulumi.Input<string | undefined> } | undefined
+  >;
+  hasDefaultUser?: pulumi.Input<boolean> | undefined;
 }
 
 /** Installs, restarts and verifies the members on hosts. */

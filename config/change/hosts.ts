@@ -1,4 +1,5 @@
-import { withoutToken } from "../names";
+import { isLoopback } from "../formats";
+import { ownMemberName, withoutToken } from "../names";
 import { type ConfigProblem, problem } from "../problems";
 import { keyName } from "../terms";
 import type { EtcdSpec, HostSpec } from "../types";
@@ -73,10 +74,20 @@ export function* hostListProblems(old: EtcdSpec, next: EtcdSpec): Iterable<Confi
     yield problem("hosts", undefined, rule, fix);
   }
   yield* combinationProblems(old, next);
+  if (added.length > 0) yield* unreachablePeers(old);
   const floor = promotionFloor(next.version);
   if (added.length > 0 && floor !== undefined) {
     const rule = `requires etcd ${floor} or later to add members, because ${promotionRisk(next.version)}`;
     yield problem("hosts", undefined, rule, `Set ${keyName("version")} to ${floor} or later first`);
+  }
+}
+
+/** An adopted single member may listen for peers only on its own host. */
+function* unreachablePeers({ hosts }: EtcdSpec): Iterable<ConfigProblem> {
+  for (const { name, address, listenAddress } of hosts!.members.length === 1 ? hosts!.members : []) {
+    if (!isLoopback(listenAddress) || isLoopback(address)) continue;
+    const rule = "is a loopback address, at which new members could not reach this one";
+    yield problem(`hosts[${name}].listenAddress`, listenAddress, rule, "Remove it in a separate update first");
   }
 }
 
@@ -113,8 +124,9 @@ function* combinationProblems(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigPro
   }
   const first = old.hosts!.members[0]!.name;
   const admits = old.tls?.peer ? "tls.peer.membersOnly" : old.tls?.client.allowedNames && "tls.client.allowedNames";
-  if (admits && first !== next.hosts!.members[0]!.name) {
-    const rule = `must begin with ${first}: with ${keyName(admits)}, the members know each other by this name`;
+  if (admits && ownMemberName(old) !== ownMemberName(next)) {
+    const known = ownMemberName(old) === first ? "this name" : `its address ${ownMemberName(old)}`;
+    const rule = `must begin with ${first}: with ${keyName(admits)}, the members know each other by ${known}`;
     const off = old.tls?.peer ? "set that key to false" : "remove that key";
     yield problem("hosts", undefined, rule, `Keep ${first} first, or ${off} in a separate update beforehand`);
   }

@@ -25,7 +25,7 @@ CA or certificates, and \`rootPassword\`. In a key, \`[]\` stands for a list ent
       title: "The cluster",
       introduction:
         "The [hosts guide](../hosts.md) shows how to create a cluster. You can also [adopt an existing cluster](../hosts-adoption.md).",
-      keys: ["defaults", "name", "version", "protect", "adopt"],
+      keys: ["defaults", "name", "version", "protect", "adopt", "acceptChanges"],
     },
     {
       title: "SSH",

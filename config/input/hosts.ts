@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { type Check, flag, list, section, text, wholeNumber } from "../fields";
-import { canonicalIp, isDnsSubdomain } from "../formats";
+import { canonicalIp, isDnsSubdomain, isSystemUser } from "../formats";
 import { containsPrivateKey } from "../pem";
 import { backup as clusterBackup } from "./backup";
 import { application } from "./certificate";
@@ -9,10 +9,11 @@ import { DEFAULT_CLIENT, DEFAULT_VERSION } from "./constants";
 import { defaultsKey } from "./defaults";
 import { CERTIFICATES, tls as clusterTls } from "./tls";
 
+/** etcd parses its list of members like the query of a URL. A slash begins the token in `rollout.replace`. */
 const MEMBER_NAME: Check<string> = {
-  test: isDnsSubdomain,
-  rule: "must be a DNS name, because the member's certificates are verified against it",
-  fix: "Write the host's name, such as `controller-0` or `etcd-1.example.org`",
+  test: (v) => v !== "" && v === v.trim() && !/[\p{Cc},=&;+%/]/u.test(v),
+  rule: "must be one line without any of `, = & ; + % /`, and without spaces at its ends",
+  fix: "Write a name such as `etcd-0` or `etcd-1.example.org`",
 };
 
 const ADDRESS: Check<string> = {
@@ -25,6 +26,12 @@ const LISTEN_ADDRESS: Check<string> = {
   test: (v) => canonicalIp(v) !== undefined,
   rule: "must be an IP address, because etcd cannot listen on a DNS name",
   fix: "Write an address of the host, or `0.0.0.0` for all",
+};
+
+const LISTENERS: Check<unknown[]> = {
+  test: (v) => v.length === 1 || (v.length > 1 && !v.some((each) => each === "0.0.0.0" || each === "::")),
+  rule: "must have at least one address, and none beside `0.0.0.0` or `::`",
+  fix: "List addresses of the host, or only `0.0.0.0` for all",
 };
 
 const FOLDER: Check<string> = {
@@ -46,7 +53,7 @@ const UNIT: Check<string> = {
 };
 
 const SYSTEM_USER: Check<string> = {
-  test: (v) => /^[a-z_][a-z0-9_-]{0,31}$/.test(v),
+  test: isSystemUser,
   rule: "must be a user name",
   fix: "Write a name such as `etcd`",
 };
@@ -111,11 +118,23 @@ const sshFields = {
 };
 
 const host = section({
-  name: text(MEMBER_NAME).describe("Name of the member, and of the host in its certificates."),
-  address: text(ADDRESS).describe("IP address or DNS name that peers and clients connect to."),
+  name: text(MEMBER_NAME).describe("Name of the member. If it is a DNS name, the certificates have it, too."),
+  address: text(ADDRESS).describe(
+    "IP address or DNS name that peers connect to. Clients use it, too, unless `clientAddress` is set.",
+  ),
   listenAddress: text(LISTEN_ADDRESS)
     .optional()
     .describe("IP address that etcd listens on. Default: `address`, or all addresses if `address` is a DNS name."),
+  clientAddress: text({ ...ADDRESS, fix: "Write the address that clients connect to, such as `192.168.0.10`" })
+    .optional()
+    .describe(
+      "IP address or DNS name that clients connect to, if they use another network than the peers. The member advertises it, and the `endpoints` output and the certificates have it. Default: `address`.",
+    ),
+  clientListenAddresses: list(text(LISTEN_ADDRESS), LISTENERS)
+    .optional()
+    .describe(
+      "IP addresses that etcd listens on for clients, besides 127.0.0.1. Default: `clientAddress`, or all addresses if that is a DNS name. Without `clientAddress`, it is `listenAddress`.",
+    ),
   ssh: section({
     ...sshFields,
     host: text(ADDRESS).optional().describe("Address for SSH. Default: `address`."),
@@ -281,6 +300,11 @@ export const hostsConfig = z.strictObject({
         "`true` adopts an etcd already running on the hosts, installed by hand or from a package, and keeps its data and members. An owner ID, as shown in the preview, adopts a cluster from another stack or a lost state. Remove the key afterwards: while it is `true`, `defaults: 2` does not turn on `tls.peer.membersOnly`.",
       type: ["boolean", "string"],
     }),
+  acceptChanges: list(text())
+    .optional()
+    .describe(
+      "Names of the changes that an adoption may make, as its preview prints them. Any other change stops the preview. Remove the key together with `adopt`.",
+    ),
   protect: flag()
     .optional()
     .describe(
@@ -298,7 +322,9 @@ export const hostsConfig = z.strictObject({
     ),
   user: text(SYSTEM_USER)
     .prefault("etcd")
-    .describe("System user that etcd runs as. It is created if missing. Changing it triggers a rolling restart."),
+    .describe(
+      "System user that etcd runs as. It is created if missing. Changing it triggers a rolling restart. An adopted cluster keeps its user unless you set this key.",
+    ),
   // Without `ca`, the program provides the certificates.
   tls: section({
     ca,

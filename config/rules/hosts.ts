@@ -1,7 +1,8 @@
 import { asTlsInput, type HostsConfig } from "../input";
-import { type ConfigProblem, problem } from "../problems";
+import { clientListeners } from "../names";
+import { type ConfigProblem, joinPath, problem } from "../problems";
 import { keyName } from "../terms";
-import type { Alias, EtcdSpec, TlsSpec } from "../types";
+import type { Alias, EtcdSpec, HostSpec, TlsSpec } from "../types";
 import { admissionProblems } from "./admission";
 import { retentionProblems } from "./backup";
 import { flagProblems } from "./etcd-flags";
@@ -30,6 +31,7 @@ export function* hostsProblems(
   yield* requestProblems(spec);
   if (backup) yield* retentionProblems(backup.retention);
   if (backup) yield* directoryProblems(backup.directory, { dataDir, configDir });
+  yield* nulProblems(spec);
   yield* flagProblems(spec);
   yield* goVariableProblems(spec);
   yield* settingsProblems(settings, spec);
@@ -70,15 +72,28 @@ function* loopbackProblems({ hosts, settings }: EtcdSpec): Iterable<ConfigProble
     const rule = `cannot be combined with ${keyName("settings.httpPort")}: a gRPC-only port cannot serve both schemes`;
     yield problem(path, true, rule, "Remove one of the two");
   }
-  const shared = hosts!.members.find(({ listenAddress }) => /^(127\..*|0\.0\.0\.0|::)$/.test(listenAddress));
+  const sharing = (host: HostSpec): string | undefined =>
+    clientListeners(host).find((address) => /^(127\..*|0\.0\.0\.0|::)$/.test(address));
+  const shared = hosts!.members.find(sharing);
   if (!shared) return;
-  const rule = `needs a dedicated listener on 127.0.0.1, but ${shared.name} listens on ${shared.listenAddress}`;
+  const rule = `needs a dedicated listener on 127.0.0.1, but ${shared.name} listens on ${sharing(shared)}`;
+  const key = shared.clientListenAddresses ? "clientListenAddresses" : "listenAddress";
   yield problem(
     path,
     true,
     rule,
-    `Set its listenAddress to the host's IP address, or use ${keyName("tls.client.alsoPlaintext")}`,
+    `Set its ${key} to the host's IP address, or use ${keyName("tls.client.alsoPlaintext")}`,
   );
+}
+
+/** systemd would ignore the whole line. */
+function* nulProblems({ extraArgs, extraEnv }: EtcdSpec): Iterable<ConfigProblem> {
+  const values = [
+    ...Object.entries(extraArgs).map(([flag, value]) => [joinPath("extraArgs", flag), value] as const),
+    ...extraEnv.map(({ value }, index) => [`extraEnv[${index}].value`, value] as const),
+  ];
+  for (const [path, value] of values)
+    if (value.includes("\0")) yield problem(path, undefined, "must not contain a NUL character", "Remove it");
 }
 
 function* directoryProblems(directory: string, others: Record<string, string>): Iterable<ConfigProblem> {

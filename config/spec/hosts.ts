@@ -1,4 +1,4 @@
-import { canonicalIp } from "../formats";
+import { canonicalIp, isDnsSubdomain } from "../formats";
 import { asTlsInput, DEFAULT_RESTART, DEFAULT_VERSION, type HostsConfig, schemas } from "../input";
 import { type ConfigProblem, refuse } from "../problems";
 import { caKeyProblems, dnsNameWarnings, hostsProblems, warnings } from "../rules";
@@ -89,11 +89,16 @@ function ownTls({ name, hosts, tls }: HostsConfig): TlsSpec | undefined {
 
 /** Names and addresses of all hosts. Server and peer certificates need them, because every host connects to every other. */
 export function hostSans(
-  { members }: { members: Pick<HostSpec, "name" | "address">[] },
+  { members }: { members: Pick<HostSpec, "name" | "address" | "clientAddress">[] },
   { qualifiedNamesOnly }: { qualifiedNamesOnly?: boolean | undefined } = {},
 ): RequiredSans {
   const local = qualifiedNamesOnly ? [] : ["localhost", "127.0.0.1", "::1"];
-  const all = [...members.flatMap(({ name, address }) => [name, address]), ...local];
+  const ofHosts = members.flatMap(({ name, address, clientAddress }) => [
+    ...(isDnsSubdomain(name) ? [name] : []),
+    address,
+    ...(clientAddress === undefined ? [] : [clientAddress]),
+  ]);
+  const all = [...ofHosts, ...local];
   const ips = all.flatMap((each) => canonicalIp(each) ?? []);
   const names = all.filter((each) => canonicalIp(each) === undefined);
   return { dnsNames: [...new Set(names)], ipAddresses: [...new Set(ips)] };
@@ -135,9 +140,17 @@ function hostsSpec({ hosts, binary, dataDir, configDir, service, user, tls }: Ho
   };
 }
 
-function hostSpec({ name, address, listenAddress = "" }: HostsConfig["hosts"][number]): HostSpec {
-  const ip = canonicalIp(address);
-  return { name, address: ip ?? address, listenAddress: canonicalIp(listenAddress) ?? ip ?? "0.0.0.0" };
+function hostSpec(host: HostsConfig["hosts"][number]): HostSpec {
+  const { name, address, listenAddress = address, clientAddress, clientListenAddresses } = host;
+  const listener = (each: string): string => canonicalIp(each) ?? "0.0.0.0";
+  const forClients = clientListenAddresses ?? (clientAddress === undefined ? undefined : [clientAddress]);
+  return {
+    name,
+    address: canonicalIp(address) ?? address,
+    listenAddress: listener(listenAddress),
+    ...(clientAddress !== undefined && { clientAddress: canonicalIp(clientAddress) ?? clientAddress }),
+    ...(forClients && { clientListenAddresses: [...new Set(forClients.map(listener))] }),
+  };
 }
 
 /**
@@ -169,6 +182,7 @@ function accessOf({
   hosts,
   ssh,
   adopt = "false",
+  acceptChanges,
   protect,
   discardData,
   binary: { file, sha256 },
@@ -177,6 +191,7 @@ function accessOf({
     hosts: hosts.map((host) => hostAccess(host, ssh)),
     upload: file !== undefined && sha256 !== undefined ? { file, sha256 } : undefined,
     adopt: adopt === "false" ? undefined : adopt === "true" || adopt,
+    acceptChanges,
     protect: protect || undefined,
     discardData,
   };

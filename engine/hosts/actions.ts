@@ -32,6 +32,10 @@ export interface HostsRequest extends HostsClaim, HandedTls, Pick<UpdateRequest,
   ownServer?: LeafSpec | undefined;
   /** Only while `adopt` is true: the program's arguments, used to print a corrected block of arguments. */
   program?: Record<string, unknown> | undefined;
+  /** Only while `adopt` is true: the common name of the client certificate that the program issues. */
+  ownClientName?: string | undefined;
+  /** The differences that an adoption may make. */
+  acceptChanges?: string[] | undefined;
   /** Whether an existing CA signs the certificates. */
   hasCaKey?: boolean | undefined;
 }
@@ -140,6 +144,10 @@ export const close: Action<HostsWork> = {
       facts = await survey();
     }
     await closeHosts(hosts, spec, hostsToClose(spec, facts, true));
+    // The drop-in does this too, but only with systemd 231 or later.
+    const pods = facts.some(({ hasPrevious }) => hasPrevious) ? await cluster.pods() : [];
+    const served = pods.filter(({ ready, hasPrevious }) => ready && hasPrevious);
+    if (served.length > 0) await hosts.forgetPrevious(served.map(({ name }) => name));
     for (const step of closeSteps(spec, presence)) journal.note(step, "UpdateDatabase");
   },
 };

@@ -1,9 +1,9 @@
-import { canonicalIp, codedProblem, hostSans, keyName } from "../../config";
+import { canonicalIp, codedProblem, type EtcdSpec, hostSans, keyName } from "../../config";
+import { Code } from "../adoption";
 import { type HostsCluster, readBundle } from "../cluster";
-import type { AdoptionProblem, ArgumentEdit, HostsAdoption, LivePod } from "../ports";
+import type { AdoptionProblem, ArgumentEdit, LivePod } from "../ports";
 import { askedOffer, certificatesOf, coversName, endOf, firstEndingCa } from "../x509";
 import type { HostsRequest } from "./actions";
-import { Code } from "./arguments-block";
 import { handedProblems, namesOfLeaf } from "./handed";
 import { serverLeaves } from "./pause";
 import type { HandedLeaf } from "./tls";
@@ -17,11 +17,18 @@ interface Present {
   expired: "certificates" | "ca" | undefined;
 }
 
+interface Coming {
+  /** The spec once the printed block is pasted, which may correct the names and addresses of the hosts. */
+  pasted: EtcdSpec;
+  /** The names that the members' flags require in certificates. */
+  required: ArgumentEdit[];
+}
+
 /** What the program lacks to adopt members with TLS: a certificate source, and the names in the current certificates. */
 export async function sourceProblems(
   cluster: HostsCluster,
   request: HostsRequest,
-  { requiredNames = [], problems }: HostsAdoption,
+  { pasted, required: requiredNames }: Coming,
   pods: LivePod[],
 ): Promise<AdoptionProblem[]> {
   const { ports, spec } = cluster;
@@ -35,9 +42,7 @@ export async function sourceProblems(
   });
   const isOver = pods.some(({ stranded }) => stranded === "expired");
   const current: Present = { leaves, expired: isOver ? (isCaOver ? "ca" : "certificates") : undefined };
-  // The printed block of arguments corrects the names or addresses of these hosts.
-  const wrong = problems.filter(({ path }) => /^etcd:hosts\[.*\.(name|address)$/.test(path)).map(({ value }) => value);
-  const lost = lostNames(request, current, wrong);
+  const lost = lostNames(request, current, pasted);
   const forIssued = [...nameEdits(lost), ...requiredNames];
   if (!request.ownServer) {
     const [fault] = await handedProblems(ports, request);
@@ -119,9 +124,10 @@ function expiredSigner({ ca = "" }: HostsRequest, now: number): AdoptionProblem[
 }
 
 /** The names under which clients can currently reach a member, but that the issued certificate would lack. */
-function lostNames({ spec, ownServer }: HostsRequest, { leaves }: Present, wrong: unknown[]): string[] {
-  const asked = ownServer ? askedOffer(ownServer).names : Object.values(hostSans(spec.hosts!, spec.tls)).flat();
-  const coming = asked.filter((name) => !wrong.includes(name));
+function lostNames({ spec, ownServer }: HostsRequest, { leaves }: Present, pasted: EtcdSpec): string[] {
+  const ofHosts = ({ hosts, tls }: EtcdSpec): string[] => Object.values(hostSans(hosts!, tls)).flat();
+  const further = ownServer ? askedOffer(ownServer).names.filter((name) => !ofHosts(spec).includes(name)) : [];
+  const coming = [...ofHosts(pasted), ...further];
   const current = leaves.flatMap(namesOfLeaf).filter((name) => canonicalIp(name) ?? /^[*\w.-]+$/.test(name));
   return [...new Set(current)].filter((name) => !coversName(coming, name));
 }

@@ -3,59 +3,81 @@ import {
   codedProblem,
   type EtcdSpec,
   isSupported,
+  keyName,
   minorOf,
   OLDEST_VERSION,
   upgradesToSupported,
 } from "../../config";
 import { FOREIGN_TEMPLATE } from "../../manifests";
-import { denialProblems } from "../checks";
-import { Cluster, type HostsCluster, lastingProblem, observe, refuse } from "../cluster";
-import {
-  type AdoptionProblem,
-  ANY_FAILURE,
-  type HostsAdoption,
-  type HostsPorts,
-  type Member,
-  tolerate,
-} from "../ports";
+import { type Adoption, adoptionNotes, argumentsBlock, compare, requiredNames, serviceProblems } from "../adoption";
+import { Cluster, type HostsCluster, lastingProblem, type Observation, observe, refuse } from "../cluster";
+import { NO_SPACE } from "../members";
+import { type AdoptionProblem, ANY_FAILURE, type FoundHost, type HostsPorts, type Member, tolerate } from "../ports";
 import { type LiveVersions, readVersions, refuseUnhealthy } from "../restarts";
 import type { HostsRequest } from "./actions";
 import { sourceProblems } from "./adoption-tls";
-import { argumentsBlock, Code } from "./arguments-block";
+import { userProblems } from "./adoption-user";
 import { namesOf } from "./health";
+import { mustGoBack } from "./put-back";
 import { oneClusterProblems } from "./stranded";
+
+interface Remarks {
+  notes: string[];
+  warnings?: string[];
+}
 
 /**
  * Refuses hosts that are occupied by something else, unless it is an etcd that the config adopts. Returns what the
  * adoption changes. Throws `Refusal` before anything is written.
  */
-export async function checkHosts(
-  ports: HostsPorts,
-  request: HostsRequest,
-  isEarly = false,
-): Promise<Pick<HostsAdoption, "notes" | "warnings">> {
+export async function checkHosts(ports: HostsPorts, request: HostsRequest, isEarly = false): Promise<Remarks> {
   const { spec } = request;
   const occupied = await ports.hosts.occupied();
-  const adoption = await ports.hosts.adoption(spec);
-  if (!adoption) {
+  const found = await ports.hosts.adoption();
+  if (!found) {
     refuse(occupied);
     return { notes: [] };
   }
   // Report the need to upgrade first, because the upgrade may change which flags the other problems ask for.
-  const versions = Object.entries(adoption.versions ?? {}).map(([name, server]) => ({ name, server }));
-  refuse(tooOldProblems(spec, versions));
-  const asked = new Cluster(ports, spec);
-  refuseWithBlock(ports, request, [
-    ...occupied,
-    ...adoption.problems,
-    ...(await lacks(asked, request, adoption, isEarly)),
-  ]);
-  const expired = (await asked.pods()).filter(({ stranded }) => stranded === "expired");
-  if (expired.length === 0) await assertHealthy(asked);
-  else refuse(oneClusterProblems(spec, await ports.hosts.survey()));
+  const names = spec.hosts!.members.map(({ name }) => name);
+  refuse(
+    tooOldProblems(
+      spec,
+      found.flatMap(({ etcd }, i) => (etcd?.version ? [{ name: names[i]!, server: etcd.version }] : [])),
+    ),
+  );
+  const asked = new Cluster(ports, spec).tolerating([NO_SPACE]);
+  const seen = await observe(asked).catch(tolerate(...ANY_FAILURE));
+  const adoption: Adoption = {
+    spec,
+    found,
+    program: request.program,
+    ca: request.ca?.includes("BEGIN CERTIFICATE") ? request.ca : undefined,
+    hasCaKey: request.hasCaKey === true,
+    accepted: request.acceptChanges ?? [],
+    members: seen?.members,
+  };
+  // The names in the certificates depend on the hosts' addresses, and the trusted CAs on the source of the certificates.
+  const lacking = seen ? await lacks(seen, request, compare(adoption).spec, found, isEarly) : [];
+  const { problems, accepted } = compare(
+    adoption,
+    lacking.flatMap(({ edits }) => edits ?? []),
+  );
+  refuseWithBlock(ports, request, [...serviceProblems(spec, found), ...occupied, ...problems, ...lacking]);
+  const pods = await asked.pods();
+  const expired = pods.filter(({ stranded }) => stranded === "expired");
+  if (expired.length > 0) refuse(oneClusterProblems(spec, await ports.hosts.survey()));
+  else if (!pods.some(mustGoBack)) await assertHealthy(asked);
   // A preview that does not know the new certificates has no plan that would show the restarts.
   const restarts = expired.length === 0 ? RESTARTS : `${namesOf(expired)}: ${RESTARTS_EXPIRED}`;
-  return { ...adoption, notes: [...adoption.notes, ...(isEarly ? [restarts] : [])] };
+  return {
+    notes: [...adoptionNotes(spec, found), ...(isEarly ? [restarts] : [])],
+    warnings: [...accepted.map((line) => `accepted: ${line}`), ...(seen?.alarms?.includes(NO_SPACE) ? [isFull()] : [])],
+  };
+}
+
+function isFull(): string {
+  return `the ${NO_SPACE} alarm is raised, and adoption leaves it. To clear it, raise the quota or set ${keyName("maintenance.defragment")} in the next update`;
 }
 
 const RESTARTS = "adoption restarts every member, one at a time";
@@ -63,31 +85,31 @@ const RESTARTS = "adoption restarts every member, one at a time";
 const RESTARTS_EXPIRED =
   "the certificates have expired. All hosts have the data of one cluster, so these members are restarted with new ones, without a health check. Writes may pause until a majority runs";
 
-const PASSWORD = new Code('new pulumi.Config().requireSecret("rootPassword")');
-
-/** The problems that only the members and their certificates reveal. If they do not answer, the health check reports why. */
+/** The problems that only the members and their certificates reveal. `pasted`: the spec once the block is pasted. */
 async function lacks(
-  asked: HostsCluster,
+  seen: Observation<HostsPorts>,
   request: HostsRequest,
-  adoption: HostsAdoption,
+  pasted: EtcdSpec,
+  found: FoundHost[],
   isEarly: boolean,
 ): Promise<AdoptionProblem[]> {
-  const seen = await observe(asked).catch(tolerate(...ANY_FAILURE));
-  if (!seen) return [];
-  const [source, denials] = await Promise.all([
+  const cluster = new Cluster(seen.cluster.ports, request.spec);
+  const required = found.flatMap(({ etcd }) => (etcd ? requiredNames(etcd) : []));
+  const [source, user] = await Promise.all([
     // Certificates that the program supplies cannot be checked before they exist.
-    isEarly && !request.ownServer ? [] : sourceProblems(asked, request, adoption, seen.pods),
-    denialProblems(seen.cluster, seen.pods),
+    isEarly && !request.ownServer ? [] : sourceProblems(cluster, request, { pasted, required }, seen.pods),
+    userProblems(seen, request, pasted),
   ]);
-  const edits: AdoptionProblem["edits"] = asked.signsIn ? [] : [[["rootPassword"], PASSWORD]];
-  return [...source, ...denials.map((problem) => ({ ...problem, edits }))];
+  return [...source, ...user];
 }
 
 function refuseWithBlock({ report }: HostsPorts, { program }: HostsRequest, problems: AdoptionProblem[]): void {
   const edits = problems.flatMap((problem) => problem.edits ?? []);
   const heading = "to adopt the cluster, paste these arguments, instead of any of the same name:";
   if (program && edits.length > 0) report.warnWithCode?.(heading, argumentsBlock(program, edits));
-  const distinct = new Map(problems.map((problem) => [`${problem.path} ${problem.fix}`, problem]));
+  const distinct = new Map(
+    problems.map((problem) => [`${problem.path} ${problem.edits ? "" : problem.rule} ${problem.fix}`, problem]),
+  );
   refuse([...distinct.values()]);
 }
 

@@ -69,7 +69,7 @@ async function lostGateway(ports: HostsPorts, spec: EtcdSpec, next: HandedLeaf):
 export function namesInUse(spec: EtcdSpec, asked: LeafSpec, current: HandedLeaf, next: HandedLeaf): LeafSpec {
   const { tls, hosts, backup } = spec;
   const needed = [
-    ...hosts!.members.map(({ address }) => address),
+    ...hosts!.members.flatMap(({ address, clientAddress = address }) => [address, clientAddress]),
     ...(tls!.peer || tls!.client.allowedNames ? [ownMemberName(spec)] : []),
     ...(backup ? ["127.0.0.1"] : []),
   ];

@@ -18,6 +18,7 @@ import { chainsTo } from "../x509";
 import type { HostsWork } from "./actions";
 import { closeHosts, hostsToClose } from "./bootstrap";
 import { foldersOf, hostsThatKeep, writeFirstTls } from "./tls";
+import { mountProblems } from "./unit-faults";
 
 /**
  * Writes the files to the hosts on which members are about to start, and the new host list to all hosts. It does not
@@ -123,7 +124,11 @@ async function provisionProblems(update: Update, work: HostsWork): Promise<Coded
   const { observation } = await update.live();
   const outdated = outdatedHosts(update, observation, work);
   const ofTls = outdated.length > 0 ? outdated : await untrustedLeaves(update, observation, work);
-  return [...unaskedMoves(update, observation), ...ofTls];
+  const { review } = update;
+  const isReplaced = ({ name }: HostFacts): boolean =>
+    dueSource(review) !== undefined || withoutToken(review.due.replace ?? "") === name;
+  const mounted = mountProblems(update.cluster.spec.hosts!, work.presence.facts.filter(isReplaced));
+  return [...unaskedMoves(update, observation), ...ofTls, ...mounted];
 }
 
 /**

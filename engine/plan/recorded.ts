@@ -280,6 +280,8 @@ function singleWords(step: SingleStep): string {
       return `take the cluster over from ${step.owner}`;
     case "install":
       return `install the member ${step.member}${step.hasData ? ", with the data that it has kept" : ""}`;
+    case "put-back":
+      return `put back the previous unit of ${step.member}, which does not start on its new one`;
     case "uninstall":
       return `uninstall ${step.member} on ${step.address} if that answers, and set its data aside`;
     case "install-certificate":

@@ -1,5 +1,6 @@
-import type { CodedProblem, EtcdSpec, HostSpec, Scheme } from "../../config";
+import type { HostSpec, RuleAndFix, Scheme } from "../../config";
 import type { Bootstrap, HostFile, Tool, UnitPlace } from "../../manifests";
+import type { AdoptionProblem, FoundHost } from "./adoption";
 import type { CertificateStore, LeafSecret, LivePod, LockPort, SecretMaterial } from "./platform";
 
 /** The marker that `pulumi destroy` leaves next to a member's data, so that a later update can start from that data. */
@@ -51,6 +52,10 @@ export interface HostFacts {
   bootstrap: string;
   place: UnitPlace;
   kept?: KeptData | undefined;
+  /** Whether the host has kept what its last restart has replaced. */
+  hasPrevious?: boolean;
+  /** Mount points at or below the member's own directory, which can be neither moved nor deleted. */
+  mounts?: string[];
 }
 
 /** A directory that is missing some of a member's files. */
@@ -59,28 +64,6 @@ export interface LostFolder {
   path: string;
   /** A host that has the files, or `binary.file` if they are copied from this machine; absent if none has them. */
   source?: string;
-}
-
-/** A value for one of the program's arguments. An object in the path selects the list entry with matching fields. */
-export type ArgumentEdit = [path: (string | number | Record<string, string>)[], value: unknown, when?: "unless set"];
-
-export interface AdoptionProblem extends CodedProblem {
-  /** Argument changes that fix the problem, if any. */
-  edits?: ArgumentEdit[];
-}
-
-/** What the adoption of running members keeps and changes. */
-export interface HostsAdoption {
-  /** Why the members cannot be adopted as they are. */
-  problems: AdoptionProblem[];
-  /** Lines for the preview: what stays the same, and which flags change. */
-  notes: string[];
-  /** Warnings about what the adoption does not keep. */
-  warnings?: string[];
-  /** The names that the members' flags require in certificates. Applies to certificates that the program issues. */
-  requiredNames?: ArgumentEdit[];
-  /** The versions that the members' binaries report, by host. */
-  versions?: Record<string, string>;
 }
 
 /** A certificate that a host had before its adoption, and that other programs may still read. */
@@ -110,8 +93,15 @@ export interface HostsPort {
   forgetKept(names: string[]): Promise<void>;
   /** Existing services and files that an installation would replace, or mix with its own. */
   occupied(): Promise<AdoptionProblem[]>;
-  /** Plans the adoption of members that somebody else set up. Undefined if there are none, or `adopt` is not set. */
-  adoption(spec: EtcdSpec): Promise<HostsAdoption | undefined>;
+  /** What runs on each host. Undefined if every host has a member of this program, or `adopt` is not set. */
+  adoption(): Promise<FoundHost[] | undefined>;
+  /**
+   * Why a unit file would not run on a host. Tries it with its user and sandbox, without starting etcd. Default: the
+   * host's next unit file.
+   */
+  unitFaults(host: string, unit?: string): Promise<RuleAndFix[]>;
+  /** Makes the units that the members have now final. */
+  forgetPrevious(names: string[]): Promise<void>;
   /** The certificates in the directories from which an adopted member used to read its own certificates. */
   previousCertificates?(): Promise<PreviousCertificate[]>;
   /** Directories of certificates, CAs or the copied etcd binary that were deleted on a host whose member needs them. */

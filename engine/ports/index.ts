@@ -7,6 +7,7 @@ import type { LivePod, LiveWorkload, PlatformPorts, SecretMaterial, Unscaled } f
 import type { ReportPort } from "./report";
 import type { TlsPort } from "./tls";
 
+export type * from "./adoption";
 export * from "./etcd";
 export * from "./failure";
 export type * from "./hosts";
@@ -245,7 +246,7 @@ export const PLAIN_READS = {
     "registeredUrls",
     "servedCertificate",
   ],
-  hosts: ["survey", "occupied", "adoption", "previousCertificates", "lostFolders", "previousPod"],
+  hosts: ["survey", "occupied", "adoption", "previousCertificates", "lostFolders", "previousPod", "unitFaults"],
   snapshots: ["missingTools", "list", "trialPod"],
   members: ["ping"],
   certificates: ["leaf", "bundle"],

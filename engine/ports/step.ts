@@ -154,6 +154,7 @@ type TlsStep =
 type HostStep =
   | { kind: "adopt"; owner: string }
   | { kind: "install"; member: string; hasData: boolean }
+  | { kind: "put-back"; member: string }
   | { kind: "uninstall"; member: string; address: string }
   /** Without `folder`, installs the certificates that the update creates. */
   | { kind: "install-certificate"; folder?: string }

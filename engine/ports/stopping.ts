@@ -26,6 +26,8 @@ export interface UnitRestarting {
 }
 
 export interface HostsStopping {
+  /** Restarts a member with the unit, drop-ins, owners and modes from before its last restart, if the host has kept them. */
+  putBack(name: string): Promise<void>;
   /** Removes the services of these members, so that they can be started from scratch. */
   retire(names: string[]): Promise<void>;
   /** Stops and disables the members, and removes the installed files. Their data stays. */

@@ -10,6 +10,8 @@ export function raisesQuota(spec: EtcdSpec, previous: EtcdSpec | undefined): boo
  * before it can be cleared: a new quota takes a restart, and defragmentation needs every member.
  */
 export function endedAlarms(spec: EtcdSpec, previous: EtcdSpec | undefined): string[] {
+  // An adoption leaves the alarm as it is. Only the next update has a previous quota and token to compare with.
+  if (spec.hosts && previous === undefined) return [NO_SPACE];
   const token = spec.maintenance?.defragment;
   const defragments = previous !== undefined && token !== undefined && token !== previous.maintenance?.defragment;
   return defragments || raisesQuota(spec, previous) ? [NO_SPACE] : [];

@@ -83,8 +83,8 @@ export class Rollback {
       );
     const failed = this.failures.definite(pods.filter((each) => each.revision === revision));
     const witness = failed.length > 0 && this.safeToGoBack(pods)?.witness;
-    if (witness && (this.history.previous?.hosts || previousTemplate(this.history, witness, this.next)))
-      throw new CannotStart(this.cluster, failed);
+    const isKnown = witness && (this.history.previous?.hosts || previousTemplate(this.history, witness, this.next));
+    if (isKnown || failed.some(({ hasPrevious }) => hasPrevious)) throw new CannotStart(this.cluster, failed);
   }
 
   /**
@@ -178,6 +178,8 @@ export class Rollback {
   }
 
   private withAdvice(error: FatalError, pods: LivePod[]): FatalError {
+    // The host itself has kept the previous unit, and the update puts that back next.
+    if (pods.some(({ ready, hasPrevious }) => hasPrevious && !ready)) return error;
     const down = pods.filter(({ ready, exit = "other" }) => !ready && exit === "other").map(({ name }) => name);
     const [name, ...others] = [...down, ...this.withoutPod(pods)];
     if (error.failureCode === "ETCD_MEMBER_NOT_READY" && name && others.length === 0)

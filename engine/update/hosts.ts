@@ -21,6 +21,8 @@ import {
   memberTroubles,
   pauseIsSet,
   previousCertificateWarnings,
+  putBackAfter,
+  putBackLeftMembers,
   readPresence,
   rescueStranded,
   schedule,
@@ -28,9 +30,11 @@ import {
   takeOwnership,
   toolProblems,
   uninstallDropped,
+  unitProblems,
   withCas,
   withOldServer,
 } from "../hosts";
+import type { PlanStep } from "../plan";
 import type { HostsPorts } from "../ports";
 import { DESTRUCTIVE } from "../requests";
 import { anchorsOf, certificatesOf, type Trust } from "../x509";
@@ -65,6 +69,14 @@ async function reconcileMembership(update: Update, work: HostsWork): Promise<voi
   if (!update.review.ends) await update.do(uninstallDropped, work);
 }
 
+/** A member that is back on an installer's unit has not been compared with this config yet. */
+async function putBackFirst(update: Update, work: HostsWork): Promise<OperationKind | undefined> {
+  const outcome = await update.do(putBackLeftMembers, work);
+  if (outcome !== "done") return outcome;
+  await checkHosts(work.cluster.ports, { ...work.request, spec: work.cluster.spec });
+  return undefined;
+}
+
 /** The same two halves as on Kubernetes, plus the work that controllers and Pulumi would do around them there. */
 async function updateHosts(update: Update, work: HostsWork): Promise<OperationKind> {
   let hasNewLeaves = false;
@@ -75,6 +87,7 @@ async function updateHosts(update: Update, work: HostsWork): Promise<OperationKi
   };
   const kind =
     (await update.do(install, work)) ??
+    (await putBackFirst(update, work)) ??
     (await update.do(rescueStranded, work)) ??
     (await update.do(wholeUpdate, { firstHalf }));
   await update.do(close, work);
@@ -115,7 +128,10 @@ const updateMembers: Action<HostsWork, Result> = {
   async run(running, work) {
     const presence = await afterMembershipChange(work.cluster, work.presence);
     const updating = updateHosts(running, { ...work, presence });
-    return { operation: await updating.catch((error) => blameLostData(work.cluster, presence, error)), drift: [] };
+    const operation = await updating.catch(async (error) =>
+      blameLostData(work.cluster, presence, (await putBackAfter(work.cluster, running.previous, error)) as Error),
+    );
+    return { operation, drift: [] };
   },
 };
 
@@ -155,9 +171,14 @@ export async function previewHosts(
   if (!isEarly && presence.start === "continue") planner.add({ warnings: await keptOldCa(cluster, request) });
   const work = { cluster, request: held.request, presence, isEarly };
   const preview = await previewOf(planner, () => hostsSequence(planner, work));
+  if (planner.parts.some(({ steps }) => steps?.some(startsMember))) refuse(await unitProblems(cluster));
   const handed = { leaves: isEarly ? undefined : held.request.leaves, ownServer: request.ownServer };
   const lockouts = presence.start === "continue" && (await findLockouts(planner, givenTrust(request), handed));
   return { ...withLockouts(preview, lockouts || {}), discards: presence.discards };
+}
+
+function startsMember({ kind, mayRestart }: PlanStep): boolean {
+  return mayRestart === true || ["restart", "install", "start"].includes(kind);
 }
 
 /** Returns undefined if the CA does not exist yet. */

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { type BackupSpec, CLIENT_PORT, calendarOf, type EtcdSpec, type HostsSpec, memberAddress } from "../../config";
+import { type BackupSpec, CLIENT_PORT, calendarOf, clientAddress, type EtcdSpec, type HostsSpec } from "../../config";
 import { CHECKSUM, IN_VOLUME } from "../backup-scripts";
 import { namesWithSuffix, retentionLines } from "../snapshot-retention";
 import { type HostFile, layoutOf, metricsAddress, toolPath } from "./layout";
@@ -97,7 +97,7 @@ export function snapshotScript(
 /** Read from the member's unit file, so that it is correct at every stage of a TLS change. */
 function connection(spec: EtcdSpec, hosts: HostsSpec, ordinal: number): string[] {
   const { unit, tls, trust } = layoutOf(hosts);
-  const host = spec.tls?.qualifiedNamesOnly ? memberAddress(spec, ordinal) : metricsAddress(hosts.members[ordinal]!);
+  const host = spec.tls?.qualifiedNamesOnly ? clientAddress(spec, ordinal) : metricsAddress(hosts.members[ordinal]!);
   const endpoint = `${host}:${CLIENT_PORT}`;
   return [
     `export ETCDCTL_ENDPOINTS=http://${endpoint}`,

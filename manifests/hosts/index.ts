@@ -1,5 +1,6 @@
 export { backupFiles, backupUnits, SNAPSHOT_SECONDS, snapshotScript } from "./backup";
 export { cloudInit, smallCloudInit } from "./cloud-init";
+export { DEFINES_PROCESS, dropInOf, filesOfUnit, logFileOf, ownDropIns } from "./drop-ins";
 export { foundingService } from "./founding";
 export { type HostSet, renderHostSet } from "./host-set";
 export { filesOf, type HostMaterial, installScript, renderInstalled } from "./install";
@@ -7,5 +8,5 @@ export * from "./layout";
 export { removalCommand } from "./removal";
 export { makeFolder, makeUser, PUT, putFile, quote, shellScript } from "./script";
 export { TRIAL_PORT_OFFSET, trialFiles, trialPlace, trialService } from "./trial";
-export { annotationsIn, environmentOf, hostFlags, isSameUnit, OPEN_FILES } from "./unit";
+export { annotationsIn, environmentOf, flagsIn, hostFlags, isSameUnit, OPEN_FILES } from "./unit";
 export { placeIn, type UnitPlace } from "./unit-place";

@@ -1,4 +1,16 @@
-import { canonicalIp, certificateOf, type HostSpec, type HostsSpec, inUrl, memberAddress } from "../../config";
+import {
+  CLIENT_PORT,
+  canonicalIp,
+  certificateOf,
+  clientAddress,
+  clientListeners,
+  type HostSpec,
+  type HostsSpec,
+  inUrl,
+  METRICS_PORT,
+  memberAddress,
+  PEER_PORT,
+} from "../../config";
 import { BOOTSTRAP_KEYS, type Bootstrap } from "../bootstrap";
 import type { MemberPlace } from "../place";
 import { memberBundleKey, TRUST_BUNDLE_KEY } from "../trust-bundle";
@@ -25,6 +37,10 @@ export interface HostLayout {
   dropIns: string;
   /** The settings kept from the original unit file, until they become a drop-in. */
   adopted: string;
+  /** The drop-in that goes with the next unit file. */
+  nextDropIn: string;
+  /** Directory with what the last restart has replaced. It exists until the member has served on its new unit. */
+  previous: string;
   /** The paths of the certificates that the host had before adoption. */
   formerFiles: string;
   /** Exists once an update has installed the unit file. */
@@ -55,6 +71,8 @@ export function layoutOf({ configDir, dataDir, service }: HostsSpec): HostLayout
     replaced: `/etc/systemd/system/${service}.service.replaced`,
     dropIns: `/etc/systemd/system/${service}.service.d`,
     adopted: `${state}/adopted.conf`,
+    nextDropIn: `${state}/next.conf`,
+    previous: `${state}/previous`,
     formerFiles: `${state}/former-certificates`,
     installed: `${state}/installed`,
     log: `${dataDir}/member/wal`,
@@ -133,14 +151,16 @@ export function bootstrapFile(hosts: HostsSpec, data: Bootstrap): HostFile {
 }
 
 export function bootstrapText(data: Bootstrap): string {
-  return BOOTSTRAP_KEYS.map((key) => `${key}="${data[key]}"\n`).join("");
+  return BOOTSTRAP_KEYS.map((key) => `${key}="${data[key].replace(/["\\$`]/g, "\\$&")}"\n`).join("");
 }
 
 /** The bootstrap variables in the file's content; undefined if one is missing. */
 export function bootstrapIn(content: string): Bootstrap | undefined {
   const values = BOOTSTRAP_KEYS.map((key) => new RegExp(`^\\s*${key}=["']?(.*?)["']?\\s*$`, "m").exec(content)?.[1]);
   if (values.includes(undefined)) return undefined;
-  return Object.fromEntries(BOOTSTRAP_KEYS.map((key, i) => [key, values[i]])) as Bootstrap;
+  return Object.fromEntries(
+    BOOTSTRAP_KEYS.map((key, i) => [key, values[i]!.replace(/\\(["\\$`])/g, "$1")]),
+  ) as Bootstrap;
 }
 
 /** A member on a host. It also listens on 127.0.0.1 for clients on the same host, and serves its metrics only there. */
@@ -148,14 +168,15 @@ export function hostPlace(spec: MemberSpec, ordinal: number, trustRevision: stri
   const hosts = spec.hosts!;
   const host = hosts.members[ordinal]!;
   const { tls, trust } = layoutOf(hosts);
-  const own = inUrl(host.listenAddress);
+  const forClients = clientListeners(host);
   const folderOf = (alias: "server" | "peer") => `${tls}/${certificateOf(spec.tls, alias)?.secretName ?? alias}`;
   return {
     name: host.name,
     host: memberAddress(spec, ordinal),
+    clientHost: clientAddress(spec, ordinal),
     listen: {
-      client: listensOnLoopback(host) ? [own] : [own, "127.0.0.1"],
-      peer: own,
+      client: [...forClients.map(inUrl), ...(forClients.some(coversLoopback) ? [] : ["127.0.0.1"])],
+      peer: inUrl(host.listenAddress),
       metrics: metricsAddress(host),
       ...(hosts.plaintextOnLoopback && { plaintext: "127.0.0.1" }),
     },
@@ -166,8 +187,8 @@ export function hostPlace(spec: MemberSpec, ordinal: number, trustRevision: stri
   };
 }
 
-function listensOnLoopback({ listenAddress }: HostSpec): boolean {
-  return isAny(listenAddress) || listenAddress.startsWith("127.");
+function coversLoopback(address: string): boolean {
+  return isAny(address) || address.startsWith("127.");
 }
 
 function isAny(address: string): boolean {
@@ -175,11 +196,13 @@ function isAny(address: string): boolean {
 }
 
 /** The metrics port has no TLS, so only the host itself can reach it. */
-export function metricsAddress({ listenAddress }: HostSpec): string {
-  return listenAddress.startsWith("127.") ? listenAddress : "127.0.0.1";
+export function metricsAddress(host: HostSpec): string {
+  return clientListeners(host).find((address) => address.startsWith("127.")) ?? "127.0.0.1";
 }
 
-/** The address at which the host itself reaches its member's client and peer ports. */
-export function dialledAddress({ listenAddress }: HostSpec): string {
-  return isAny(listenAddress) ? "127.0.0.1" : listenAddress;
+/** The address at which the host itself reaches a port of its member. */
+export function dialledAddress(host: HostSpec, port = CLIENT_PORT): string {
+  if (port === METRICS_PORT) return metricsAddress(host);
+  const address = port === PEER_PORT ? host.listenAddress : clientListeners(host)[0]!;
+  return isAny(address) ? "127.0.0.1" : address;
 }

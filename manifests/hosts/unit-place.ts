@@ -1,4 +1,5 @@
 import type { Scheme } from "../../config";
+import { flagsIn } from "./unit";
 
 /** The values of the immutable keys, parsed from a unit file. A field is undefined if the file lacks it. */
 export interface UnitPlace {
@@ -8,6 +9,8 @@ export interface UnitPlace {
   dataDir?: string | undefined;
   configDir?: string | undefined;
   service?: string | undefined;
+  /** Not immutable. */
+  user?: string | undefined;
   /** The scheme that the member serves to its peers. */
   scheme?: Scheme | undefined;
 }
@@ -15,12 +18,13 @@ export interface UnitPlace {
 export function placeIn(unit: string): UnitPlace {
   const find = (pattern: RegExp): string | undefined => pattern.exec(unit)?.[1];
   return {
-    name: find(/^Description=etcd member \S+ of (\S+)$/m),
-    member: find(/^ *--name=(\S+)/m),
+    name: find(/^Description=etcd member .+ of (\S+)$/m),
+    member: flagsIn(unit).name,
     address: find(/--initial-advertise-peer-urls=https?:\/\/\[?([^\s\]]+)\]?:\d+/),
     dataDir: find(/^ *--data-dir=(\S+)/m),
     configDir: find(/^EnvironmentFile=(\S+)\/pulumi-etcd\/bootstrap.env$/m),
     service: find(/^SyslogIdentifier=(\S+)$/m),
+    user: find(/^User=(\S+)$/m),
     scheme: find(/--initial-advertise-peer-urls=(https?):/) as Scheme | undefined,
   };
 }

@@ -73,8 +73,11 @@ export function hostFlags(
   ordinal: number,
   { stage, trustRevision }: Omit<UnitOptions, "annotations">,
 ): Record<string, string> {
-  const lines = flags(spec, stage, hostPlace(spec, ordinal, trustRevision));
-  return Object.fromEntries(lines.map((line) => /^--([^=]+)=(.*)$/s.exec(line)!.slice(1)));
+  return byName(flags(spec, stage, hostPlace(spec, ordinal, trustRevision)));
+}
+
+function byName(args: string[]): Record<string, string> {
+  return Object.fromEntries(args.map((arg) => /^--([^=]+)=?(.*)$/s.exec(arg)!.slice(1)));
 }
 
 /** `pulumi-etcd/peer-stage` is `PULUMI_ETCD_PEER_STAGE`. */
@@ -102,7 +105,13 @@ export function annotationsIn(environment: string[]): Record<string, string> {
 /** The environment in a unit file, as lines of `NAME=value`. */
 export function environmentOf(unit: string): string[] {
   const lines = unit.match(/^Environment="(.*)"$/gm) ?? [];
-  return lines.map((line) => line.slice('Environment="'.length, -1).replace(/\\(.)/g, "$1").replaceAll("%%", "%"));
+  return lines.map((line) => line.slice("Environment=".length)).map(unquoted);
+}
+
+/** The values of etcd's flags in a unit file of this package, by name. */
+export function flagsIn(unit: string): Record<string, string> {
+  const args = [...unit.matchAll(/^ +("--.*"|--\S+)(?: \\)?$/gm)].map(([, arg]) => unquoted(arg!));
+  return byName(args.map((arg) => arg.replaceAll("$$", () => "$")));
 }
 
 /** Whether two unit files differ at most in their hash, which also covers the files of the other hosts. */
@@ -117,10 +126,18 @@ function quoted(arg: string): string {
   return /^[A-Za-z0-9_./:=,@%$+-]*$/.test(escaped) ? escaped : inQuotes(escaped);
 }
 
-function quotedAlways(text: string): string {
+/** One word of a setting in which systemd expands only `%`. */
+export function quotedAlways(text: string): string {
   return inQuotes(text.replaceAll("%", "%%"));
 }
 
+/** A raw line break would end the setting, and make the rest of the value another one. */
 function inQuotes(text: string): string {
-  return `"${text.replace(/[\\"]/g, "\\$&")}"`;
+  return `"${text.replace(/[\\"]/g, "\\$&").replaceAll("\n", "\\n").replaceAll("\r", "\\r")}"`;
+}
+
+function unquoted(word: string): string {
+  const breaks: Record<string, string> = { n: "\n", r: "\r" };
+  const text = word.startsWith('"') ? word.slice(1, -1) : word;
+  return text.replace(/\\(.)/g, (_, next: string) => breaks[next] ?? next).replaceAll("%%", "%");
 }

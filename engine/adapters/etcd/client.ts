@@ -1,4 +1,6 @@
 import { AsyncLocalStorage } from "node:async_hooks";
+import { isIP } from "node:net";
+import { checkServerIdentity } from "node:tls";
 import type { ClientOptions } from "@grpc/grpc-js";
 import type { Etcd3, IOptions } from "etcd3";
 import type { ClientCredentials, MemberAddress } from "../../ports";
@@ -115,13 +117,15 @@ function newClient(options: IOptions): Etcd3 {
 
 function clientOptions({ path }: Tunnel, member: MemberAddress): IOptions {
   const { scheme, credentials } = member;
+  // gRPC sends this as the TLS server name, which must not be an address.
+  const name = isIP(member.host) ? "localhost" : member.host;
   return {
     hosts: `${scheme}://unix:${path}`,
     grpcOptions: {
-      ...(scheme === "https" && credentials && securedBy(credentials)),
+      ...(scheme === "https" && credentials && securedBy(credentials, member.host)),
       // The client dials a socket, but the certificate has the member's name.
-      "grpc.ssl_target_name_override": member.host,
-      "grpc.default_authority": member.host,
+      "grpc.ssl_target_name_override": name,
+      "grpc.default_authority": name,
       // Never send calls to members through a proxy configured in the environment.
       "grpc.enable_http_proxy": 0,
       "grpc.enable_retries": 0,
@@ -132,10 +136,12 @@ function clientOptions({ path }: Tunnel, member: MemberAddress): IOptions {
 }
 
 /** etcd3 accepts no TLS settings other than the three files, so replace its credentials where gRPC creates the channel. */
-function securedBy(credentials: ClientCredentials): Pick<ClientOptions, "channelFactoryOverride"> {
+function securedBy(credentials: ClientCredentials, host: string): Pick<ClientOptions, "channelFactoryOverride"> {
   const grpc = grpcOfEtcd3();
   // gRPC services share a connection only if they have the same secure context.
-  const secure = grpc.credentials.createFromSecureContext(clientContext(credentials));
+  const secure = grpc.credentials.createFromSecureContext(clientContext(credentials), {
+    checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
+  });
   return { channelFactoryOverride: (address, _, options) => new grpc.Channel(address, secure, options) };
 }
 

@@ -1,3 +1,4 @@
+import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect, type TLSSocket } from "node:tls";
 import type { ClientCredentials } from "../../ports";
@@ -35,7 +36,8 @@ export function handshake(
   if (connection.destroyed) return Promise.resolve(failureOf(connection.errored, signal));
   const socket = connect({
     socket: connection,
-    servername: host,
+    // The server name must not be an address.
+    ...(isIP(host) ? { host } : { servername: host }),
     secureContext: clientContext(credentials),
     rejectUnauthorized: false,
     ALPNProtocols: [protocol],

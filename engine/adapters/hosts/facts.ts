@@ -14,14 +14,17 @@ const KEPT = z.object({
 });
 
 export async function readFacts(host: Host): Promise<HostFacts> {
+  const state = await host.state();
   const { foreign, overwritten, installed, next, record, logHead, hasLease, bootstrap, place, kept, copies, schedule } =
-    await host.state();
+    state;
   const { clusterId, memberId } = logHead ? idsIn(logHead) : {};
   return {
     name: host.name,
     isForeign: foreign !== undefined,
     isInstalled: installed !== undefined,
     ...(overwritten && { isOverwritten: true }),
+    ...(state.hasPrevious && { hasPrevious: true }),
+    ...(state.mounts.length > 0 && { mounts: state.mounts }),
     hasTemplate: next !== undefined,
     hasData: logHead !== undefined,
     hasDataElsewhere: await host.hasLogElsewhere(place.dataDir),

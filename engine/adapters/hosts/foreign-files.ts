@@ -1,6 +1,5 @@
 import { codedProblem, type HostsSpec } from "../../../config";
-import type { AdoptionProblem } from "../../ports";
-import type { ForeignMember } from "./adoption";
+import type { AdoptionProblem, RunningEtcd } from "../../ports";
 import type { HostState } from "./host-state";
 
 /**
@@ -25,13 +24,13 @@ export function foreignFileProblems(
   }
   // An interrupted installation has already written the next unit file, so the data may be the member's own.
   const isOwn = (installed || next) && (place.dataDir ?? dataDir) === dataDir;
-  if (data.length > 0 && !isOwn && kept === "" && !(foreign !== undefined && adopts)) {
+  if (data.length > 0 && !isOwn && kept === "" && !adopts) {
     problems.push({
       code: "ETCD_HOST_MISMATCH",
       path: "etcd:dataDir",
       value: dataDir,
       rule: `${name} has files in this directory: ${data.join(", ")}. They belong to another member, or to another program`,
-      fix: "If this is the data of this member, mark it as docs/hosts-recovery.md says (Start from data without a mark). Otherwise set another directory, or move the files away",
+      fix: "If this is the data of this member, mark it as docs/hosts-recovery.md says (Start from data without a mark). If an etcd runs on it, set adopt. Otherwise set another directory",
     });
   }
   const isOpened = hasPrivateFolder && foreign !== undefined && !next;
@@ -52,7 +51,7 @@ export function foreignFileProblems(
 /** An overwritten unit is repaired only if it runs the same member. */
 export function otherEtcdOn(
   name: string,
-  etcd: ForeignMember["etcd"] | undefined,
+  etcd: RunningEtcd | undefined,
   { service, dataDir }: HostsSpec,
 ): AdoptionProblem[] {
   const found = etcd?.flags["data-dir"] ?? dataDir;

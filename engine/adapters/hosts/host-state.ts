@@ -50,8 +50,6 @@ export interface HostState {
   formerFiles: string[];
   /** Whether the config directory contains files, and only its owner may enter it. */
   hasPrivateFolder: boolean;
-  /** Whether there is a binary at the spec's path. */
-  hasBinary: boolean;
   /** The server certificate, as PEM. */
   leaf: string;
   /** Properties of the service, as `systemctl show` prints them. */
@@ -67,6 +65,10 @@ export interface HostState {
   /** The marker for kept data; empty if there is none. */
   kept: string;
   hasLease: boolean;
+  /** Whether the member has not served on its unit yet, and the host has kept the one before. */
+  hasPrevious: boolean;
+  /** See `HostFacts`. */
+  mounts: string[];
   place: UnitPlace;
   /** This host's copy of the `Notes`. */
   notes: string;
@@ -109,8 +111,9 @@ export function readState(hosts: HostsSpec, sections: Record<string, string>): H
     foreign: TEMPLATE_HASH in installed ? undefined : foreignUnit(layoutOf(hosts).unit, unit, properties),
     overwritten,
     formerFiles: linesOf(sections.former ?? ""),
+    hasPrevious: Boolean(sections.previous) && TEMPLATE_HASH in written,
+    mounts: linesOf(sections.mounts ?? ""),
     hasPrivateFolder: Boolean(sections.private),
-    hasBinary: Boolean(sections.binary),
     leaf,
     service: properties,
     log,

@@ -2,7 +2,14 @@ import { createHash } from "node:crypto";
 import { createReadStream, readFileSync } from "node:fs";
 import { dirname } from "node:path/posix";
 import type { Duplex } from "node:stream";
-import { type EtcdSpec, type HostSpec, type HostsAccess, type HostsSpec, METRICS_PORT } from "../../../config";
+import {
+  type EtcdSpec,
+  type HostSpec,
+  type HostsAccess,
+  type HostsSpec,
+  METRICS_PORT,
+  type RuleAndFix,
+} from "../../../config";
 import {
   bootstrapIn,
   closedMembers,
@@ -20,14 +27,16 @@ import type { ExitCause, LivePod, SecretMaterial } from "../../ports";
 import { type HttpAnswer, tryGet } from "../etcd";
 import { exitCause, lastError } from "../exit-reason";
 import { expandHome } from "../home";
+import { activateScript } from "./activation";
 import { type ForeignMember, findForeignMember, overwrittenPod } from "./adoption";
 import { configuredHash } from "./configured-hash";
 import { stampOf } from "./copied-binary";
 import { HostError } from "./host-error";
 import { type HostState, readState } from "./host-state";
 import { Readiness } from "./readiness";
-import { activateScript, inspectScript, readFolderScript, sectionsOf, writeLeafScript, writeScript } from "./scripts";
+import { inspectScript, readFolderScript, sectionsOf, writeLeafScript, writeScript } from "./scripts";
 import type { Ssh } from "./ssh";
+import { readFaults, unitCheckScript } from "./unit-check";
 import { unitFailure } from "./unit-failure";
 import { nameIn } from "./verified-name";
 
@@ -91,12 +100,12 @@ export class Host {
   /** The member that somebody else set up. Undefined if none is running, or if it may not be adopted. */
   async foreignMember(): Promise<ForeignMember | undefined> {
     if (!this.adopts && !this.#isOverwritten) return undefined;
-    return findForeignMember(this.ssh, this.hosts.service, dialledAddress(this.place));
+    return findForeignMember(this.ssh, this.hosts, this.place);
   }
 
   /** Keeps what the member needs from its old installation. Skipped if an installer has overwritten this program's unit. */
   async prepareAdoption(): Promise<void> {
-    if (!this.#isOverwritten) await (await this.foreignMember())?.prepareAdoption(this.hosts);
+    if (!this.#isOverwritten) await (await this.foreignMember())?.prepareAdoption();
   }
 
   async #overwrittenPod({ next }: HostState): Promise<LivePod> {
@@ -114,9 +123,8 @@ export class Host {
 
   /** Opens a connection from the host itself to a port of its member. */
   async open(port: number): Promise<Duplex> {
-    const address = port === METRICS_PORT ? metricsAddress(this.place) : dialledAddress(this.place);
     try {
-      return await this.ssh.forward(address, port);
+      return await this.ssh.forward(dialledAddress(this.place, port), port);
     } catch (error) {
       const foreign = await this.foreignMember();
       if (!foreign) throw error;
@@ -150,6 +158,7 @@ export class Host {
       terminating,
       annotations: { ...(running ?? installed), ...alias },
       ...nameIn(leaf, this.name),
+      ...(state.hasPrevious && { hasPrevious: true }),
       ...(freeBytes !== undefined && { freeBytes }),
       trouble: running === undefined ? this.#trouble(service, log) : undefined,
       ...(running ? { running: true } : log.trim() && { exit: exitOf(state) }),
@@ -181,6 +190,14 @@ export class Host {
   async activate(expected: string): Promise<"evicted" | "gone"> {
     const output = await this.ssh.run(activateScript(this.hosts, expected));
     return output.trim().endsWith("evicted") ? "evicted" : "gone";
+  }
+
+  /** See `HostsPort`. */
+  async unitFaults(unit?: string): Promise<RuleAndFix[]> {
+    const { nextText, installed } = await this.state();
+    const foreign = unit !== undefined && !installed ? await this.foreignMember() : undefined;
+    const trial = { unit: unit ?? nextText, isWritten: unit === undefined, adopted: foreign?.dropIn };
+    return readFaults(this.hosts, await this.ssh.run(unitCheckScript(this.hosts, trial)));
   }
 
   /** Copies etcd to the host, unless the host has it. */

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import type { EtcdSpec, HostsAccess, HostsSpec } from "../../../config";
 import {
+  dropInOf,
   FOREIGN_TEMPLATE,
   type HostSet,
   type KubeObject,
@@ -184,11 +185,13 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
     const own = { mode: "0644", owner: "root:root" };
     await this.#each(async (host) => {
       if (this.#upload) await host.upload(this.#upload);
-      const { record, nextUnit } = host.layout();
+      const { record, nextUnit, nextDropIn } = host.layout();
+      const unit = spec.template.units[host.name] ?? "";
       const files = [
         ...bundle,
         { path: record, ...own, content: JSON.stringify(metadata.annotations ?? {}) },
-        { path: nextUnit, ...own, content: spec.template.units[host.name] ?? "" },
+        { path: nextDropIn, ...own, content: dropInOf(this.#spec, unit) },
+        { path: nextUnit, ...own, content: unit },
       ];
       await host.write(files);
       await host.prepareAdoption();

@@ -1,10 +1,10 @@
 import { basename, dirname } from "node:path/posix";
-import type { EtcdSpec, HostsAccess, HostsSpec } from "../../../config";
+import type { HostsAccess, HostsSpec, RuleAndFix } from "../../../config";
 import { type Bootstrap, bootstrapFile, type HostFile, OWNER, quote, trustFiles } from "../../../manifests";
 import type {
   AdoptionProblem,
+  FoundHost,
   HostFacts,
-  HostsAdoption,
   HostsPort,
   KeptData,
   LivePod,
@@ -13,9 +13,9 @@ import type {
 } from "../../ports";
 import type { HostsDeleting } from "../../ports/deleting";
 import type { HostsStopping } from "../../ports/stopping";
+import { putBackScript } from "./activation";
 import {
-  adoptionOf,
-  type Found,
+  etcdServicesScript,
   otherProgram,
   previousCertificatesScript,
   readPreviousCertificates,
@@ -27,7 +27,7 @@ import { readFacts } from "./facts";
 import { foreignFileProblems, otherEtcdOn } from "./foreign-files";
 import type { Host } from "./host";
 import { jointFailure } from "./host-error";
-import type { HostState } from "./host-state";
+import { type HostState, linesOf } from "./host-state";
 import type { NotesFiles } from "./notes";
 import type { PreviousHosts } from "./previous-hosts";
 import { readFolderScript, removeScript, retireScript, sectionsOf, uninstallScript } from "./scripts";
@@ -74,6 +74,18 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
 
   retire(names: string[]): Promise<void> {
     return this.#on(names, ({ ssh }) => ssh.run(retireScript(this.#spec)));
+  }
+
+  putBack(name: string): Promise<void> {
+    return this.#on([name], ({ ssh }) => ssh.run(putBackScript(this.#spec)));
+  }
+
+  forgetPrevious(names: string[]): Promise<void> {
+    return this.#on(names, (host) => host.ssh.run(removeScript([host.layout().previous])));
+  }
+
+  async unitFaults(name: string, unit?: string): Promise<RuleAndFix[]> {
+    return (await this.#hosts.find((host) => host.name === name)?.unitFaults(unit)) ?? [];
   }
 
   wipe(names: string[], keeps = false): Promise<void> {
@@ -125,24 +137,19 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
     return found.flat();
   }
 
-  async adoption(spec: EtcdSpec): Promise<HostsAdoption | undefined> {
+  async adoption(): Promise<FoundHost[] | undefined> {
     if (!this.#adopts) return undefined;
     const states = await this.#each((host) => host.state());
     if (states.every(({ installed }) => installed !== undefined)) return undefined;
-    return adoptionOf(spec, await Promise.all(this.#hosts.map((host, i) => this.#foundOn(host, states[i]!))));
+    return Promise.all(this.#hosts.map((host, i) => this.#foundOn(host, states[i]!)));
   }
 
-  async #foundOn(host: Host, { installed, hasBinary }: HostState): Promise<Found> {
+  async #foundOn(host: Host, { installed, foreign }: HostState): Promise<FoundHost> {
     if (installed) return { isOwn: true };
     const member = await host.foreignMember();
-    if (!member) return { isOwn: false, other: otherProgram(await host.ssh.run(runningScript(this.#spec.service))) };
-    const lacksBinary = !hasBinary && !this.#upload;
-    const [hasTwoCas, refusesUpdates, access] = await Promise.all([
-      member.hasTwoCas(),
-      member.refusesUpdates(),
-      member.access(this.#spec),
-    ]);
-    return { isOwn: false, etcd: member.etcd, lacksBinary, hasTwoCas, refusesUpdates, access };
+    if (member) return { isOwn: false, etcd: await member.describe() };
+    if (foreign === undefined) return { isOwn: false, services: linesOf(await host.ssh.run(etcdServicesScript())) };
+    return { isOwn: false, other: otherProgram(await host.ssh.run(runningScript(this.#spec.service))) };
   }
 
   async previousCertificates(): Promise<PreviousCertificate[]> {

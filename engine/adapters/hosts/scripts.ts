@@ -10,6 +10,7 @@ import {
   leafFolder,
   makeFolder,
   makeUser,
+  ownDropIns,
   PUT,
   putFile,
   quote,
@@ -18,7 +19,6 @@ import {
 } from "../../../manifests";
 import type { SecretMaterial } from "../../ports";
 import { putTogether } from "./atomic-write";
-import { stampOf } from "./copied-binary";
 
 /** Begins a section in a script's output. */
 export const SECTION = "pulumi-etcd-section ";
@@ -29,12 +29,8 @@ export const SECTION = "pulumi-etcd-section ";
  */
 export const ANY_FOREIGN = "foreign";
 
-/** A `grep -E` pattern for the drop-in lines that determine what the service starts. */
-export const DEFINES_PROCESS =
-  "^[[:space:]]*((ExecStart|Type|User|Group|EnvironmentFile|WorkingDirectory)[[:space:]]*=|Environment.*ETCD_)";
-
 /** Shell function that prints the environment of a running service; nothing if it does not run. */
-const RUNNING = [
+export const RUNNING = [
   "running() {",
   '  pid=$(systemctl show "$1" --property=MainPID | sed -n "s/^MainPID=//p")',
   "  case $pid in '' | 0) ;; *)",
@@ -43,7 +39,7 @@ const RUNNING = [
 ];
 
 /** Shell function that prints the modification time of a running service's program, even if it has been deleted. */
-const PROGRAM = [
+export const PROGRAM = [
   "program() {",
   '  pid=$(systemctl show "$1" --property=MainPID | sed -n "s/^MainPID=//p")',
   '  stat -L -c %Y "/proc/$pid/exe" 2>/dev/null || true',
@@ -52,8 +48,22 @@ const PROGRAM = [
 
 /** Prints the state of a host, read at one moment. */
 export function inspectScript(hosts: HostsSpec): string {
-  const { bootstrap, formerFiles, installed, kept, log, nextUnit, notes, record, replaced, staging, state, tls, unit } =
-    layoutOf(hosts);
+  const {
+    bootstrap,
+    formerFiles,
+    installed,
+    kept,
+    log,
+    nextUnit,
+    notes,
+    previous,
+    record,
+    replaced,
+    staging,
+    state,
+    tls,
+    unit,
+  } = layoutOf(hosts);
   const service = quote(`${hosts.service}.service`);
   const show = (name: string, path: string) => [`section ${name}`, `cat ${quote(path)} 2>/dev/null || true`];
   const lastLines = `journalctl --quiet --lines=60 --output=cat _SYSTEMD_UNIT=${service} 2>/dev/null || true`;
@@ -74,6 +84,11 @@ export function inspectScript(hosts: HostsSpec): string {
     `grep -s "" ${quote(unit)} || true`,
     "section marks",
     `ls ${quote(installed)} ${quote(replaced)} 2>/dev/null || true`,
+    "section previous",
+    `if [ -d ${quote(previous)} ] && ! cmp -s ${quote(`${previous}/0`)} ${quote(unit)}; then echo kept; fi`,
+    "section mounts",
+    `member=$(readlink -m ${quote(hosts.dataDir)})/member`,
+    `cut -d" " -f5 /proc/self/mountinfo | while read -r path; do case $path in "$member" | "$member"/*) echo "$path" ;; esac; done`,
     ...show("next", nextUnit),
     ...show("record", record),
     ...show("notes", notes),
@@ -193,88 +208,12 @@ function ensureFolder({ dataDir, configDir }: HostsSpec, folder: HostFolder): st
   return [`case $(stat -c %a ${path} 2>/dev/null) in *[1357]) ;; *)`, ...makeFolder(folder), ";; esac"];
 }
 
-/** The drop-ins that this program writes. Users' drop-ins sort after them, and so take precedence. */
-const [MOUNTS, ADOPTED] = ["10-pulumi-etcd-mounts.conf", "10-pulumi-etcd-adopted.conf"];
-
-const ROOTS = { mode: "0644", owner: "root:root" };
-
 /** Shell function that tests whether this program wrote the unit file. */
-const isOwn = (unit: string) => `own() { grep -qs '^Environment="PULUMI_ETCD_TEMPLATE_HASH=' ${unit}; }`;
+export const isOwn = (unit: string) => `own() { grep -qs '^Environment="PULUMI_ETCD_TEMPLATE_HASH=' ${unit}; }`;
 
-/**
- * Installs the next unit file and restarts the member, if the member's template hash is still `expected`. systemd
- * completes the restart even if the SSH connection breaks. `expected` can also be:
- *
- * - `absent`: no unit file is installed.
- * - `stopped`: the member is not running.
- * - `edited`: somebody has edited the unit file, or replaced the copied etcd.
- * - `process-ID` or `foreign`: somebody else wrote the unit file.
- */
-export function activateScript(hosts: HostsSpec, expected: string): string {
-  const { adopted, dropIns, installed, nextUnit, replaced, unit } = layoutOf(hosts);
-  const service = quote(`${hosts.service}.service`);
-  const data = quote(hosts.dataDir);
-  const stamp = stampOf(hosts.binary);
-  return shellScript([
-    ...PUT,
-    ...RUNNING,
-    ...PROGRAM,
-    isOwn(unit),
-    `now=$(running ${service} | sed -n "s/^PULUMI_ETCD_TEMPLATE_HASH=//p")`,
-    "other=",
-    ...(stamp === undefined
-      ? []
-      : [`if [ "$now" != "" ]; then case $(program ${service}) in '' | ${stamp}) ;; *) other=yes ;; esac; fi`]),
-    `pid=$(systemctl show ${service} --property=MainPID | sed -n "s/^MainPID=//p")`,
-    `if [ "$now" = "" ] && ! own && [ ${quote(expected)} = ${ANY_FOREIGN} ]; then now=${ANY_FOREIGN}`,
-    `elif [ "$now" = "" ] && ! own && [ "\${pid:-0}" != 0 ]; then now=process-$pid`,
-    `elif [ ! -e ${unit} ]; then now=absent`,
-    'elif [ "$now" = "" ]; then',
-    `  now=$(sed -n 's/^Environment="PULUMI_ETCD_TEMPLATE_HASH=\\(.*\\)"$/\\1/p' ${unit})`,
-    // The same rule as in `isIdle`.
-    `  case $(systemctl show ${service} --property=ActiveState,Job) in`,
-    "    *Job=[1-9]*) ;;",
-    "    *ActiveState=inactive* | *ActiveState=failed*) now=stopped ;;",
-    "  esac",
-    "fi",
-    // The same rule as for `edited` in `readState`.
-    `if [ "$now" != stopped ] && grep -qF "_TEMPLATE_HASH=$now" ${quote(nextUnit)}; then`,
-    `  if [ -e ${unit} ] && ! cmp -s ${unit} ${quote(nextUnit)}; then now=edited; fi`,
-    '  if [ "$other" != "" ]; then now=edited; fi',
-    "fi",
-    `if [ "$now" != ${quote(expected)} ]; then echo gone; return 0; fi`,
-    ...makeUser(hosts),
-    // Keep an adopted member's old unit file, so that the user can go back to it.
-    `if [ -e ${unit} ] && ! own; then cp -a ${unit} ${replaced}; fi`,
-    `mkdir -p -m 0755 ${dropIns}`,
-    // Use a drop-in, because any change to the unit file restarts all members.
-    ...putFile({ ...ROOTS, path: `${dropIns}/${MOUNTS}`, content: `[Unit]\nRequiresMountsFor=${hosts.dataDir}` }),
-    `if [ -e ${quote(adopted)} ]; then mv -f ${quote(adopted)} ${dropIns}/${ADOPTED}; fi`,
-    `put ${unit} 0644 root:root <${quote(nextUnit)}`,
-    `: >${quote(installed)}`,
-    `former=${quote(hosts.user)}`,
-    `case $now in process-* | ${ANY_FOREIGN})`,
-    `  for each in $(grep -lsE ${quote(DEFINES_PROCESS)} ${dropIns}/*.conf); do mv -f "$each" "$each.replaced"; done`,
-    // A process that runs as another user leaves files owned by that user, whoever owns the directory.
-    '  former=$(stat -c %U "/proc/$pid" 2>/dev/null || echo unknown) ;;',
-    "esac",
-    `systemctl enable --no-reload ${service} >/dev/null 2>&1`,
-    // If the spec names a different user than before, that user must own the data.
-    `if [ "$(stat -c %U ${data})" != ${quote(hosts.user)} ] || [ "$former" != ${quote(hosts.user)} ]; then`,
-    `  systemctl stop ${service} >/dev/null 2>&1 || true`,
-    `  chown -R ${quote(`${hosts.user}:${hosts.user}`)} ${data}`,
-    "fi",
-    `chmod 0700 ${data}`,
-    ...["server", "peer"].map((name) => {
-      const { path, owner } = leafFolder(hosts, name);
-      return `if [ -d ${quote(path)} ]; then chown -R ${quote(owner)} ${quote(path)}; fi`;
-    }),
-    // Run these two back to back. Otherwise systemd could start a failed member from the new file, only for the restart
-    // to stop it.
-    "systemctl daemon-reload",
-    `systemctl restart --no-block ${service}`,
-    "echo evicted",
-  ]);
+/** A command that prints the first entries of the data directory that are neither etcd's nor this program's. */
+export function otherData({ dataDir }: Pick<HostsSpec, "dataDir">): string {
+  return `ls -A ${quote(dataDir)} 2>/dev/null | grep -vxE "lost[+]found|pulumi-etcd[.]json|member([.].*)?" | head -n 4 || true`;
 }
 
 /** Prints the files in a directory, each as a section. */
@@ -320,14 +259,14 @@ export function removeSchedule(hosts: HostsSpec): string[] {
 /** A service that somebody else set up keeps running if it has not been adopted yet. */
 export function removeServices(hosts: HostsSpec): string[] {
   const service = `${hosts.service}.service`;
-  const { dropIns } = layoutOf(hosts);
+  const { dropIns, previous } = layoutOf(hosts);
   return [
     ...RUNNING,
     isOwn(layoutOf(hosts).unit),
     `if own || running ${quote(service)} | grep -q "^PULUMI_ETCD_"; then`,
     ...removeUnit(foundingService(hosts)),
     ...removeUnit(service),
-    `  rm -f ${dropIns}/${MOUNTS}`,
+    `  rm -rf ${ownDropIns(hosts).paths} ${quote(previous)}`,
     `  rmdir ${dropIns} 2>/dev/null || true`,
     "fi",
     "systemctl daemon-reload",

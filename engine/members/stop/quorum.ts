@@ -1,4 +1,4 @@
-import { type Cluster, FatalError, type Journal, refuseForeignTemplate } from "../../cluster";
+import { type Cluster, FatalError, isOnHosts, type Journal, refuseForeignTemplate } from "../../cluster";
 import { deletedClaim, keepsVolume } from "../../data";
 import { needsEveryVoter } from "../../plan";
 import { type LivePod, type PublicStatus, tolerate } from "../../ports";
@@ -18,6 +18,7 @@ export async function proveRestart(cluster: Cluster, restart: Restart): Promise<
   const [restartProblem, lastLook] = await Promise.all([
     whyNotStop(cluster, pod, workload, !overridesBudget(reason, pod)),
     prepareLook(cluster, restart),
+    assertNextUnitRuns(cluster, restart),
   ]);
   const [rejection, keepsData, live] = await Promise.all([lastLook(), keepsVolume(cluster, pod), cluster.workload()]);
   if (!keepsData) {
@@ -25,6 +26,15 @@ export async function proveRestart(cluster: Cluster, restart: Restart): Promise<
     throw new FatalError("ETCD_RESTART_BLOCKED", `${rule}. ${fix}`);
   }
   return refuseForeignTemplate(live, workload) ?? restartProblem ?? rejection;
+}
+
+/** On hosts, a member that runs is stopped only for a unit that has passed a trial there. */
+async function assertNextUnitRuns(cluster: Cluster, { reason, pod }: Restart): Promise<void> {
+  if (!isOnHosts(cluster) || reason === "put-back" || !(pod.ready || pod.running)) return;
+  const faults = await cluster.ports.hosts.unitFaults(pod.name);
+  if (faults.length === 0) return;
+  const lines = faults.map(({ rule, fix }) => `${pod.name} was not restarted, because it ${rule}. ${fix}`);
+  throw new FatalError("ETCD_RESTART_BLOCKED", lines.join("\n"));
 }
 
 async function prepareLook(

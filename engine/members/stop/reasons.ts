@@ -13,11 +13,12 @@ export interface Restart {
   /**
    * With both `trust-repair` reasons, members reject the update's client. With `trust-repair-with-pause`, they also
    * reject each other. `cut-off` means that the member runs without a leader. `rejoined` means that it did so until a
-   * member on the new template dialled it.
+   * member on the new template dialled it. With `put-back`, a member on a host starts with its previous unit.
    */
   reason:
     | "rolling-restart"
     | "rollback"
+    | "put-back"
     | "revival"
     | "cut-off"
     | "rejoined"

@@ -49,8 +49,9 @@ async function prove(cluster: Cluster, stop: Stop): Promise<StopProblem> {
 async function act(cluster: Cluster, stop: Stop): Promise<string | undefined> {
   const { kube, hosts } = cluster.ports as StoppingKubePorts & StoppingHostsPorts;
   const { namespace, name } = cluster.spec;
-  if ("pod" in stop) return endProcess(cluster, stop.pod, stop.reason);
-  if ("scaled" in stop) {
+  if (stop.reason === "put-back") await hosts.putBack(stop.pod.name);
+  else if ("pod" in stop) return endProcess(cluster, stop.pod, stop.reason);
+  else if ("scaled" in stop) {
     const { scaled, replicas, fieldManager } = stop;
     await kube.apply({ ...scaled, spec: { ...(scaled.spec as object), replicas } }, { fieldManager });
   } else if ("deleted" in stop) {

@@ -1,7 +1,8 @@
 import type { Duplex } from "node:stream";
-import { CLIENT_PORT, type EtcdSpec, type HostsSpec, METRICS_PORT } from "../../../../config";
+import { CLIENT_PORT, type EtcdSpec, type HostSpec, type HostsSpec, METRICS_PORT, PEER_PORT } from "../../../../config";
 import {
   CLIENT_STAGE,
+  dialledAddress,
   FOREIGN_TEMPLATE,
   layoutOf,
   leafFiles,
@@ -19,59 +20,70 @@ import {
   TRUST_REVISION,
   trustRevision,
 } from "../../../../manifests";
-import type { LivePod, LiveWorkload, SecretMaterial } from "../../../ports";
 import {
-  certificatesBeyond,
-  certificatesOf,
-  chainFault,
-  endOf,
-  firstEnding,
-  inOneLine,
-  purposesOf,
-} from "../../../x509";
+  adoptedDropIn,
+  caFiles,
+  clientAuthOf,
+  clientPlace,
+  httpPlace,
+  type LeafPaths,
+  leafOfRunning,
+  peerPlace,
+  stageOfRunning,
+  tlsOfRunning,
+  withConfigFile,
+} from "../../../adoption";
+import type { InstalledEtcd, LivePod, LiveWorkload, RunningEtcd, SecretMaterial } from "../../../ports";
+import { chainFault, endOf, firstEnding, inOneLine, purposesOf } from "../../../x509";
 import { handshake, tryGet } from "../../etcd";
-import { ANY_FOREIGN, SECTION, sectionsOf } from "../scripts";
+import { linesOf } from "../host-state";
+import { ANY_FOREIGN, otherData, SECTION, sectionsOf } from "../scripts";
 import type { Ssh } from "../ssh";
 import { nameIn } from "../verified-name";
-import type { UserAccess } from "./candidate";
-import { withConfigFile } from "./config-file";
 import { listingOf } from "./previous-certificates";
-import { type RunningEtcd, readRunning, runningScript } from "./running";
-import { caFiles, clientAuthOf, type LeafPaths, leafOfRunning, stageOfRunning, tlsOfRunning } from "./tls";
-import { adoptedDropIn } from "./unit-settings";
-import { clientPlace, httpPlace } from "./urls";
-import { accessScript, readAccess } from "./user";
+import { readRunning, runningScript, section } from "./running";
 
 const TIMEOUT_MS = 5000;
+
+const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
 
 const SHOWN = ["server", "peer"] as const;
 
 /** Each alias has a directory of the same name. */
 const ALIASES = [...SHOWN, "client"] as const;
 
+/** The start of a process is known only to the second. */
+const CLOCK_STEP_MS = 2000;
+
 /** Undefined if the service is not running etcd, or is running one that this program started. */
 export async function findForeignMember(
   ssh: Ssh,
-  service: string,
-  address: string,
+  hosts: HostsSpec,
+  place: HostSpec,
 ): Promise<ForeignMember | undefined> {
-  const etcd = readRunning(await ssh.run(runningScript(service)));
+  const etcd = readRunning(await ssh.run(runningScript(hosts.service)));
   const file = etcd?.flags["config-file"];
-  if (!etcd || file === undefined) return etcd && new ForeignMember(ssh, etcd, address);
-  const text = await ssh.run(shellScript([`cat ${quote(file)} 2>/dev/null || true`]));
-  return new ForeignMember(ssh, withConfigFile(etcd, text), address);
+  if (!etcd || file === undefined) return etcd && new ForeignMember(ssh, etcd, hosts, place);
+  const lines = [...section("changed", `stat -L -c %Y ${quote(file)}`), ...section("text", `cat ${quote(file)}`)];
+  const { changed, text = "" } = sectionsOf(await ssh.run(shellScript(lines)));
+  const hasNewerConfig = Number(changed) * 1000 > etcd.startedAt + CLOCK_STEP_MS;
+  return new ForeignMember(ssh, { ...withConfigFile(etcd, text), hasNewerConfig }, hosts, place);
 }
 
 /** A member that somebody else set up, before it is adopted. Its flags give the location of its certificates. */
 export class ForeignMember {
   #files: Promise<Record<string, string>> | undefined;
+  /** The address at which the member will serve clients. */
+  private readonly address: string;
 
   constructor(
     private readonly ssh: Ssh,
     readonly etcd: RunningEtcd,
-    /** The address that the member will listen on. */
-    private readonly address: string,
-  ) {}
+    private readonly hosts: HostsSpec,
+    private readonly place: HostSpec,
+  ) {
+    this.address = dialledAddress(place, CLIENT_PORT);
+  }
 
   /** The member in the form of a pod. Its uid changes when the process does. */
   async pod(name: string, ordinal: number): Promise<LivePod> {
@@ -103,16 +115,38 @@ export class ForeignMember {
     );
   }
 
-  /** Whether its ports trust different CAs. */
-  async hasTwoCas(): Promise<boolean> {
-    const files = await this.#read();
-    const [client = "", peer = ""] = caFiles(this.etcd).map((path) => files[path]);
-    const isOther = certificatesOf(peer).length > 0 && certificatesBeyond(client, peer).length > 0;
-    return isOther && stageOfRunning(this.etcd, this.address).peer === "tls";
+  /** The member with all that an adoption compares. It has no private key. */
+  async describe(): Promise<InstalledEtcd> {
+    const { etcd, hosts } = this;
+    const dataDir = etcd.flags["data-dir"]!;
+    const paths = [...new Set([hosts.binary, hosts.dataDir, etcd.program, dataDir])];
+    const script = shellScript([
+      ...paths.flatMap((path) => section(path, `readlink -e ${quote(path)}`)),
+      ...section("owner", `stat -L -c %U ${quote(dataDir)}`),
+      ...section("others", otherData({ dataDir })),
+    ]);
+    const [output, files, refusesUpdates] = await Promise.all([
+      this.ssh.run(script),
+      this.#read(),
+      this.#refusesUpdates(),
+    ]);
+    const { owner = "", others = "", ...real } = sectionsOf(output);
+    const certificates = Object.entries(files).map(([path, text]) => [path, text.match(CERTIFICATE)?.join("\n") ?? ""]);
+    return {
+      ...etcd,
+      certificates: Object.fromEntries(certificates),
+      realPaths: Object.fromEntries(
+        Object.entries(real).flatMap(([path, text]) => (text ? [[path, text.trim()]] : [])),
+      ),
+      dataOwner: owner.trim(),
+      otherData: linesOf(others),
+      refusesUpdates,
+    };
   }
 
-  async access(hosts: HostsSpec): Promise<UserAccess> {
-    return readAccess(hosts, await this.ssh.run(accessScript(hosts, this.etcd)));
+  /** The drop-in with the settings that the member keeps from its unit; undefined if there are none. */
+  get dropIn(): string | undefined {
+    return adoptedDropIn(this.etcd, this.hosts.user);
   }
 
   /**
@@ -184,17 +218,19 @@ export class ForeignMember {
   }
 
   /** Whether the client port requires a certificate, but accepts none of the member's own. */
-  async refusesUpdates(): Promise<boolean> {
+  async #refusesUpdates(): Promise<boolean> {
     const asks = clientAuthOf(this.etcd) !== "none" && stageOfRunning(this.etcd, this.address).client === "tls";
     return asks && !(await this.#expiry()) && !(await this.#admittedLeaf());
   }
 
   /** Writes what the new unit file needs from the existing installation, whose own files are left unchanged. */
-  async prepareAdoption(hosts: HostsSpec): Promise<void> {
+  async prepareAdoption(): Promise<void> {
+    const { hosts } = this;
     const { adopted, formerFiles } = layoutOf(hosts);
-    const [content, listing] = [adoptedDropIn(this.etcd), this.certificateListing()];
+    const [content, listing] = [this.dropIn, this.certificateListing()];
+    const mode = content?.includes("Credential") ? "0600" : "0644";
     const lines = [
-      ...(content === undefined ? [] : putFile({ path: adopted, mode: "0644", owner: "root:root", content })),
+      ...(content === undefined ? [] : putFile({ path: adopted, mode, owner: "root:root", content })),
       ...(listing === undefined ? [] : [`${listing} | put ${quote(formerFiles)} 0644 root:root`]),
       // Do not copy expired certificates, because the update writes new ones instead.
       ...(listing === undefined || (await this.#expiry()) ? [] : await this.#copyLeaves(hosts)),
@@ -222,8 +258,8 @@ export class ForeignMember {
    * have.
    */
   async open(port: number): Promise<Duplex> {
-    const { address } = clientPlace(this.etcd, this.address);
-    if (port !== METRICS_PORT) return this.ssh.forward(port === CLIENT_PORT ? address : this.address, port);
+    if (port === PEER_PORT) return this.ssh.forward(peerPlace(this.etcd, this.place.listenAddress).address, port);
+    if (port !== METRICS_PORT) return this.ssh.forward(clientPlace(this.etcd, this.address).address, port);
     const http = httpPlace(this.etcd, this.address);
     const connection = await this.ssh.forward(http.address, http.port);
     if (http.scheme === "http") return connection;
@@ -233,10 +269,10 @@ export class ForeignMember {
     return result.socket;
   }
 
-  /** Releases before 3.5.11 have no /readyz. */
+  /** Releases before 3.5.11 have no /readyz, which ignores a full database, too. */
   async #isHealthy(): Promise<boolean> {
     const connection = await this.open(METRICS_PORT).catch(() => undefined);
-    const answer = connection && (await tryGet(connection, this.address, "/health", TIMEOUT_MS));
+    const answer = connection && (await tryGet(connection, this.address, "/health?exclude=NOSPACE", TIMEOUT_MS));
     return answer?.status === 200;
   }
 

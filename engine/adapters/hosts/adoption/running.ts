@@ -1,31 +1,7 @@
-import { posix } from "node:path";
 import { annotationsIn, quote, shellScript } from "../../../../manifests";
+import { flagsOfProcess } from "../../../adoption";
+import type { RunningEtcd } from "../../../ports";
 import { SECTION, sectionsOf } from "../scripts";
-
-/** An etcd that runs as a systemd service, and was set up by hand, by an installer or by a package. */
-export interface RunningEtcd {
-  /** The PID of the service's main process, which may be a shell that started etcd. */
-  pid: string;
-  program: string;
-  /** Absent if the program does not print it. */
-  version?: string | undefined;
-  user: string;
-  /** Its working directory. */
-  folder: string;
-  /** The host's time, in milliseconds since 1970. */
-  now: number;
-  cpus: string;
-  /** Its flags by name, including those set through its environment or config file. Paths are absolute. */
-  flags: Record<string, string>;
-  /** Its other environment variables. */
-  variables: Record<string, string>;
-  /** The path of its unit file. */
-  unitPath: string;
-  /** The content of its unit file. */
-  unit: string;
-  /** The content of the drop-ins, by path. systemd applies them to every unit file with this name. */
-  dropIns: Record<string, string>;
-}
 
 const DROP_IN = "drop-in ";
 
@@ -35,14 +11,19 @@ const DROP_IN = "drop-in ";
  */
 const RESTART_PAUSE_SECONDS = 15;
 
+export function section(name: string, command: string): string[] {
+  return [`echo ${quote(SECTION + name)}`, `{ ${command}; } 2>/dev/null || true`];
+}
+
+/** A shell function. A process with a different root directory is in a container. */
+const IS_ETCD =
+  'is_etcd() { case $(readlink "/proc/$1/exe" 2>/dev/null) in */etcdctl* | */etcdutl*) false ;; *) readlink "/proc/$1/exe" 2>/dev/null | grep -q "/etcd[^/]*$" && [ "/proc/$1/root" -ef / ] ;; esac; }';
+
 /** Prints the input for `readRunning`. */
 export function runningScript(service: string): string {
   const unit = quote(`${service}.service`);
-  const section = (name: string, command: string): string[] => [
-    `echo "${SECTION}${name}"`,
-    `${command} 2>/dev/null || true`,
-  ];
   return shellScript([
+    IS_ETCD,
     `ask() { systemctl show ${unit} --property="$1" | sed -n "s/^$1=//p"; }`,
     "path=$(ask FragmentPath)",
     // A member of ours that keeps failing must not slow down the update that repairs it.
@@ -53,21 +34,43 @@ export function runningScript(service: string): string {
     'children() { for each; do cat "/proc/$each"/task/*/children 2>/dev/null || true; done; }',
     "pid=$main found=",
     "for each in $main $(children $main) $(children $(children $main)); do",
-    // A process with a different root directory is in a container.
-    '  case $(readlink "/proc/$each/exe" 2>/dev/null) in */etcd*) if [ "/proc/$each/root" -ef / ]; then pid=$each; found=yes; break; fi ;; esac',
+    '  if is_etcd "$each"; then pid=$each; found=yes; break; fi',
     "done",
+    // The binary may belong to etcd's user, so it gets no more rights than it has.
+    'etcd() { [ "$found" = yes ] && timeout 10 env -i "$(command -v chroot)" --userspec="$(stat -c %u:%g "/proc/$pid")" / /proc/self/fd/7 "$1" 7<"/proc/$pid/exe"; }',
     ...section("pid", 'echo "$main"'),
-    ...section("command", `tr "\\0" "\\n" <"/proc/$pid/cmdline"`),
-    ...section("environment", `tr "\\0" "\\n" <"/proc/$pid/environ"`),
+    // Values may have several lines.
+    ...section("command", 'base64 <"/proc/$pid/cmdline"'),
+    ...section("environment", 'base64 <"/proc/$pid/environ"'),
     ...section("program", 'readlink "/proc/$pid/exe"'),
-    ...section("version", '[ "$found" = yes ] && env -i "/proc/$pid/exe" --version'),
+    ...section(
+      "link",
+      'link=$(tr "\\0" "\\n" <"/proc/$pid/cmdline" | head -n 1); [ "$link" -ef "/proc/$pid/exe" ] && echo "$link"',
+    ),
+    ...section("version", "etcd --version"),
+    ...section("flags", "etcd --help 2>&1 | sed -n 's/^ *--\\([a-z0-9-]*\\).*/\\1/p'"),
     ...section("user", 'stat -c %U "/proc/$pid"'),
+    ...section("group", 'stat -c %G "/proc/$pid"'),
     ...section("folder", 'readlink "/proc/$pid/cwd"'),
     ...section("now", "date +%s"),
+    ...section(
+      "age",
+      'echo $(($(cut -d. -f1 /proc/uptime) - $(sed "s/.*) //" "/proc/$pid/stat" 2>/dev/null | cut -d" " -f20 | grep . || echo 0) / $(getconf CLK_TCK || echo 100)))',
+    ),
     ...section("cpus", "nproc"),
     ...section("path", 'echo "$path"'),
     ...section("unit", 'grep "" "$path"'),
     `for each in $(ask DropInPaths); do echo "${SECTION}${DROP_IN}$each"; grep -s "" "$each" || true; done`,
+  ]);
+}
+
+/** Prints the names of the services that run etcd. */
+export function etcdServicesScript(): string {
+  return shellScript([
+    IS_ETCD,
+    "for pid in $(grep -ls ^etcd /proc/[0-9]*/comm | cut -d/ -f3); do",
+    `  if is_etcd "$pid"; then sed -n 's|.*/\\([^/]*\\)[.]service$|\\1|p' "/proc/$pid/cgroup" 2>/dev/null || true; fi`,
+    "done | sort -u",
   ]);
 }
 
@@ -85,65 +88,36 @@ function isEtcd(program: string): boolean {
   return /\/etcd[^/]*$/.test(program);
 }
 
+function wordsIn(base64 = ""): string[] {
+  return Buffer.from(base64, "base64").toString().split("\0").slice(0, -1);
+}
+
 /** Undefined if etcd is not running, or if this program started it. Does not include the flags from a config file. */
 export function readRunning(output: string): RunningEtcd | undefined {
   const sections = sectionsOf(output);
-  const { command = "", environment = "", version = "", unit = "" } = sections;
   const line = (name: string): string => sections[name]?.trim() ?? "";
-  const lines = environment.split("\n");
-  const program = programIn(sections);
-  if (!isEtcd(program) || Object.keys(annotationsIn(lines)).length > 0) return undefined;
-  const variables = Object.fromEntries(
-    lines.flatMap((each) =>
-      each.includes("=") ? [[each.slice(0, each.indexOf("=")), each.replace(/^.*?=/, "")]] : [],
-    ),
-  );
-  const flags = { ...flagsInEnvironment(variables), ...flagsInCommand(command.split("\n").slice(1, -1)) };
+  const environment = wordsIn(sections.environment);
+  if (!isEtcd(programIn(sections)) || Object.keys(annotationsIn(environment)).length > 0) return undefined;
+  const variables = environment.flatMap((each) => (each.includes("=") ? [/^(.*?)=(.*)$/s.exec(each)!.slice(1)] : []));
   const dropIns = Object.entries(sections).filter(([name]) => name.startsWith(DROP_IN));
-  return {
-    pid: line("pid"),
-    program,
-    version: /^etcd Version: (\S+)/.exec(version)?.[1],
-    user: line("user"),
+  const program = {
+    version: /^etcd Version: (\S+)/.exec(line("version"))?.[1],
+    listedFlags: line("flags").split("\n"),
     folder: line("folder"),
-    now: Number(line("now")) * 1000,
+  };
+  const now = Number(line("now")) * 1000;
+  return {
+    ...program,
+    ...flagsOfProcess(program, wordsIn(sections.command).slice(1), Object.fromEntries(variables)),
+    pid: line("pid"),
+    program: line("link").startsWith("/") ? line("link") : programIn(sections),
+    user: line("user"),
+    group: line("group"),
+    now,
+    startedAt: now - Number(line("age")) * 1000,
     cpus: line("cpus"),
-    flags: normalized(flags, line("folder")),
-    variables: Object.fromEntries(Object.entries(variables).filter(([name]) => !name.startsWith("ETCD_"))),
     unitPath: line("path"),
-    unit,
+    unit: sections.unit ?? "",
     dropIns: Object.fromEntries(dropIns.map(([name, text]) => [name.slice(DROP_IN.length), text])),
   };
-}
-
-/** Drops empty values, which etcd treats as unset, and makes paths absolute. */
-export function normalized(flags: Record<string, string>, folder: string): Record<string, string> {
-  const set = Object.entries(flags).filter(([, value]) => value !== "");
-  const all = { "data-dir": `${flags.name || "default"}.etcd`, ...Object.fromEntries(set) };
-  return Object.fromEntries(
-    Object.entries(all).map(([name, value]) => [
-      name,
-      /-(dir|file)$/.test(name) ? posix.resolve("/", folder, value) : value,
-    ]),
-  );
-}
-
-/** Parses flags like Go's `flag` package: `--name=value`, `--name value`, or `--name` for `true`. */
-function flagsInCommand(args: string[]): Record<string, string> {
-  const flags: Record<string, string> = {};
-  for (let i = 0; i < args.length; i++) {
-    const [, name, , value] = /^--?([^=]+)(=(.*))?$/s.exec(args[i]!) ?? [];
-    if (name === undefined) continue;
-    const next = args[i + 1];
-    const isApart = value === undefined && next !== undefined && !/^-\D/.test(next);
-    flags[name] = isApart ? next : (value ?? "true");
-    if (isApart) i += 1;
-  }
-  return flags;
-}
-
-/** etcd reads `ETCD_DATA_DIR` as `--data-dir`. Container images also set variables that are not flags. */
-function flagsInEnvironment(variables: Record<string, string>): Record<string, string> {
-  const own = Object.entries(variables).filter(([name]) => /^ETCD_(?!UNSUPPORTED_ARCH$|VERSION$)/.test(name));
-  return Object.fromEntries(own.map(([name, value]) => [name.slice(5).toLowerCase().replaceAll("_", "-"), value]));
 }

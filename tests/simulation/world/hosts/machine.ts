@@ -94,6 +94,7 @@ export class Machine {
     write: (_hosts: unknown, files: HostFile[]) => this.write(files),
     writeLeaf: (hosts: HostsSpec, name: string, leaf: SecretMaterial) => this.write(leafFiles(hosts, name, leaf)),
     activate: (_hosts: unknown, expected: string) => this.activate(expected),
+    unitCheck: () => "",
     readFolder: (path: string) => this.folder(path),
     prune: (path: string, keep: string[]) =>
       this.remove(Object.keys(this.folder(path)).flatMap((name) => (keep.includes(name) ? [] : `${path}/${name}`))),

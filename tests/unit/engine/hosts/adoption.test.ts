@@ -4,6 +4,7 @@ import { checkHosts } from "../../../../engine/hosts";
 import { Failure } from "../../../../engine/ports";
 import { FOREIGN_TEMPLATE } from "../../../../manifests";
 import { HostsScenario } from "../../../simulation/world/hosts/scenario";
+import { installed } from "../adoption/installed";
 
 const hosts = [0, 1, 2].map((ordinal) => ({ name: `db-${ordinal}`, address: `10.0.0.${10 + ordinal}` }));
 const { spec } = parseHosts({ name: "db", hosts }, []);
@@ -11,7 +12,7 @@ const { spec } = parseHosts({ name: "db", hosts }, []);
 const overriding = (port, methods) => new Proxy(port, { get: (_, key) => methods[key] ?? port[key]?.bind(port) });
 
 /** Checks a takeover in which the first calls of one method get no answer. `own`: members that are taken over already. */
-async function takeOver(method, unanswered, change = (answer) => answer, own = [], found = {}) {
+async function takeOver(method, unanswered, change = (answer) => answer, own = [], setup = {}) {
   const scenario = new HostsScenario(3, [20]);
   await scenario.until({});
   let calls = 0;
@@ -23,12 +24,16 @@ async function takeOver(method, unanswered, change = (answer) => answer, own = [
     };
     const asFound = (pod) =>
       own.includes(pod.name) ? { ...pod, ready: false } : { ...pod, revision: FOREIGN_TEMPLATE };
+    const found = hosts.map(({ name }, ordinal) => ({
+      isOwn: false,
+      etcd: installed(ordinal, "http", { ...setup, flags: { name, ...setup.flags } }),
+    }));
     const foreign = {
-      hosts: overriding(ports.hosts, { adoption: async () => ({ problems: [], notes: ["takes over"], ...found }) }),
+      hosts: overriding(ports.hosts, { adoption: async () => found }),
       members: overriding(ports.members, { pods: async (...args) => (await ports.members.pods(...args)).map(asFound) }),
       etcd: overriding(etcd, { [method]: ask }),
     };
-    return checkHosts({ ...ports, ...foreign }, { spec, leaves: {} }).then(({ notes }) => notes);
+    return checkHosts({ ...ports, ...foreign }, { spec, leaves: {} }).then(({ notes }) => notes[0].split(":")[0]);
   });
 }
 
@@ -41,7 +46,7 @@ describe.each([
 ])("a takeover whose calls of %s get no answer", (method, change, refusal) => {
   test("asks again, and judges the answer", async () => {
     await expect(takeOver(method, 3, change)).rejects.toThrow(refusal);
-    expect(await takeOver(method, 3)).toEqual(["takes over"]);
+    expect(await takeOver(method, 3)).toBe("adopts db-0, db-1, db-2");
   });
 
   test("is refused if none ever comes", async () => {
@@ -50,12 +55,11 @@ describe.each([
 });
 
 test("an interrupted takeover goes on while the member that it has restarted is down", async () => {
-  expect(await takeOver("versions", 0, undefined, ["db-2"])).toEqual(["takes over"]);
+  expect(await takeOver("versions", 0, undefined, ["db-2"])).toBe("adopts db-0, db-1, db-2");
 });
 
 test("a version that is too old is named before other problems, also if no member answers", async () => {
-  const problems = [{ path: "etcd:tls", rule: "is required", fix: "Set tls" }];
-  const refusal = (versions) => takeOver("versions", Infinity, undefined, [], { problems, versions });
-  await expect(refusal({ "db-0": "3.4.23" })).rejects.toThrow("db-0 runs etcd 3.4.23");
-  await expect(refusal({ "db-0": "3.7.5" })).rejects.toThrow("etcd:tls: is required");
+  const refusal = (version) => takeOver("versions", Infinity, undefined, [], { version, flags: { "wal-dir": "/wal" } });
+  await expect(refusal("3.4.23")).rejects.toThrow("db-0 runs etcd 3.4.23");
+  await expect(refusal("3.7.5")).rejects.toThrow("--wal-dir");
 });

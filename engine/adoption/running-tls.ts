@@ -1,7 +1,7 @@
-import { type Alias, type ClientTlsSpec, certificateOf, type EtcdSpec, goBoolean } from "../../../../config";
-import type { MemberTls, Stage } from "../../../../manifests";
-import type { RunningEtcd } from "./running";
-import { clientPlace, clientUrls, hostOf, isLoopback, schemeOf, urlsOf } from "./urls";
+import { type Alias, type ClientTlsSpec, certificateOf, type EtcdSpec, goBoolean, isLoopback } from "../../config";
+import type { MemberTls, Stage } from "../../manifests";
+import type { RunningEtcd } from "../ports";
+import { clientPlace, clientUrls, hostOf, schemeOf, urlsOf } from "./urls";
 
 /** Paths of a certificate and its key. */
 export interface LeafPaths {
@@ -22,6 +22,10 @@ export function stageOfRunning(etcd: RunningEtcd, preferred: string): Stage {
     peer: stage[schemeOf(urlsOf(etcd, "listen-peer-urls")[0])],
     client: hasBoth ? "bridge" : stage[scheme],
   };
+}
+
+export function hasTls(etcd: RunningEtcd): boolean {
+  return [...clientUrls(etcd), ...urlsOf(etcd, "listen-peer-urls")].some((url) => schemeOf(url) === "https");
 }
 
 export function clientAuthOf({ flags }: RunningEtcd): ClientTlsSpec["auth"] {

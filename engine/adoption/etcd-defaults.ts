@@ -1,4 +1,4 @@
-import { goBoolean, goDuration, type Minor } from "../../../../config";
+import { goBoolean, goDuration, type Minor } from "../../config";
 
 /** From embed/config.go of etcd 3.5.37, 3.6.18 and 3.7.5: default values that installers set explicitly. */
 const DEFAULTS: Record<string, string[]> = {
@@ -32,6 +32,11 @@ const DURATIONS: Record<string, string> = {
 
 const ON = /^(enable-grpc-gateway|initial-election-tick-advance|pre-vote|strict-reconfig-check)$/;
 const OFF = /^(enable-(v2|pprof|log-rotation)|force-new-cluster|socket-reuse-(address|port)|unsafe-no-fsync)$/;
+
+/** Undefined if it is not in the table. */
+export function defaultOf(flag: string): string | undefined {
+  return DEFAULTS[flag]?.[0];
+}
 
 export function isDefault(flag: string, value: string, minor: Minor): boolean {
   if (ON.test(flag) || OFF.test(flag)) return goBoolean(value) === ON.test(flag);

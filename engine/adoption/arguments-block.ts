@@ -10,13 +10,19 @@ type Node = Record<string | number, unknown>;
 
 /**
  * Formats the arguments that these edits change, in full, as TypeScript to paste into the program. An edit without a
- * value removes its key, and a list is merged into the current list.
+ * value removes its key.
  */
 export function argumentsBlock(program: Record<string, unknown>, edits: ArgumentEdit[]): string[] {
-  const edited: Node = JSON.parse(JSON.stringify(program));
-  for (const edit of edits) apply(edited, edit);
+  const result = edited(program, edits);
   const keys = [...new Set(edits.map(([[key]]) => String(key)))];
-  return keys.flatMap((key) => `${keyOf(key)}: ${literal(edited[key], "")},`.split("\n"));
+  return keys.flatMap((key) => `${keyOf(key)}: ${literal(result[key], "")},`.split("\n"));
+}
+
+/** A copy of the arguments with these edits. */
+export function edited(program: Record<string, unknown>, edits: ArgumentEdit[]): Record<string, unknown> {
+  const copy: Node = JSON.parse(JSON.stringify(program));
+  for (const edit of edits) apply(copy, edit);
+  return copy;
 }
 
 function apply(root: Node, [path, value, when]: ArgumentEdit): void {
@@ -25,7 +31,8 @@ function apply(root: Node, [path, value, when]: ArgumentEdit): void {
   const current = parent[key];
   if (when === "unless set" && current != null) return;
   const copy = value instanceof Code ? value : structuredClone(value);
-  parent[key] = Array.isArray(current) && Array.isArray(copy) ? [...new Set([...current, ...copy])] : copy;
+  if (when === "instead" || !Array.isArray(current) || !Array.isArray(copy)) parent[key] = copy;
+  else parent[key] = [...current, ...copy.filter((entry) => !current.some((each) => same(each, entry)))];
 }
 
 function childOf(node: Node, step: ArgumentEdit[0][number], next: ArgumentEdit[0][number]): Node {

@@ -1,4 +1,4 @@
-import { argumentsBlock, Code } from "../../../../engine/hosts/arguments-block";
+import { argumentsBlock, Code } from "../../../../engine/adoption/arguments-block";
 
 const evaluated = (lines: string[]) => new Function(`return {\n${lines.join("\n")}\n}`)();
 

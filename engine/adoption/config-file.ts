@@ -1,6 +1,6 @@
 import { parse } from "yaml";
-import { isEtcdFlag } from "../../../../config";
-import { normalized, type RunningEtcd } from "./running";
+import type { RunningEtcd } from "../ports";
+import { isReadBy, normalized } from "./process-flags";
 
 /* From embed/config.go of etcd 3.5.37, 3.6.18 and 3.7.5. */
 
@@ -37,7 +37,7 @@ export function withConfigFile(etcd: RunningEtcd, text: string): RunningEtcd {
   });
   const known = flags
     .map(([key, value]) => [RENAMED[key] ?? key, value] as const)
-    .filter(([flag]) => isEtcdFlag(flag))
+    .filter(([flag]) => isReadBy(etcd, flag))
     .map(([flag, value]) => [flag, typeof value === "bigint" && DURATION.test(flag) ? duration(value) : textOf(value)]);
   const file = etcd.flags["config-file"]!;
   return { ...etcd, flags: { ...normalized(Object.fromEntries(known), etcd.folder), "config-file": file } };

@@ -1,5 +1,7 @@
-import { CLIENT_PORT } from "../../../../config";
-import type { RunningEtcd } from "./running";
+import { CLIENT_PORT, isLoopback } from "../../config";
+import type { RunningEtcd } from "../ports";
+
+type Flagged = Pick<RunningEtcd, "flags">;
 
 /** etcd's defaults for the URL flags. */
 const DEFAULT_URLS = {
@@ -11,9 +13,19 @@ const DEFAULT_URLS = {
   "initial-advertise-peer-urls": "http://localhost:2380",
 };
 
-export function urlsOf({ flags }: RunningEtcd, flag: keyof typeof DEFAULT_URLS): URL[] {
-  const text = flags[flag] ?? DEFAULT_URLS[flag];
-  return text.split(",").flatMap((url) => (URL.canParse(url.trim()) ? [new URL(url.trim())] : []));
+export function urlsOf({ flags }: Flagged, flag: keyof typeof DEFAULT_URLS): URL[] {
+  return parseUrls((flags[flag] ?? DEFAULT_URLS[flag]).split(","));
+}
+
+export function parseUrls(urls: string[]): URL[] {
+  // Go takes a missing host for all addresses.
+  const texts = urls.map((url) => url.trim().replace("://:", "://0.0.0.0:"));
+  return texts.flatMap((url) => (URL.canParse(url) ? [new URL(url)] : []));
+}
+
+/** `URL` omits the usual port of a scheme. */
+export function portOf({ port, protocol }: URL): number {
+  return Number(port || { "http:": 80, "https:": 443 }[protocol] || 0);
 }
 
 /** Host of a URL, without the brackets of an IPv6 address. */
@@ -41,6 +53,10 @@ export function httpPlace(etcd: RunningEtcd, preferred: string): Place & { port:
   };
 }
 
+export function peerPlace(etcd: RunningEtcd, preferred: string): Place {
+  return placeOf(urlsOf(etcd, "listen-peer-urls"), preferred);
+}
+
 interface Place {
   address: string;
   scheme: "http" | "https";
@@ -57,10 +73,6 @@ export function schemeOf(url: URL | undefined): "http" | "https" {
   return url?.protocol === "https:" ? "https" : "http";
 }
 
-export function clientUrls(etcd: RunningEtcd): URL[] {
+export function clientUrls(etcd: Flagged): URL[] {
   return [...urlsOf(etcd, "listen-client-urls"), ...urlsOf(etcd, "listen-client-http-urls")];
-}
-
-export function isLoopback(host: string): boolean {
-  return /^(localhost|127\..*|::1)$/.test(host);
 }

@@ -1,0 +1,169 @@
+import { ConfigError, classify, goBoolean, goDuration, hasFlag, joinPath, type Minor, minorOf } from "../../config";
+import type { AdoptionProblem, InstalledEtcd } from "../ports";
+import {
+  type Candidate,
+  type Difference,
+  isSet,
+  type Keep,
+  nextFlags,
+  ONE_AT_A_TIME,
+  RESTART,
+  setting,
+} from "./difference";
+import { defaultOf, isDefault } from "./etcd-defaults";
+import { hasTls } from "./running-tls";
+import { keptDropIns } from "./unit-settings";
+
+/* Compares the flags and variables that etcd reads. */
+
+/** Flags that only a member without data reads, and v2 proxy flags, which do not apply to a member. */
+const UNUSED = /^(initial-cluster|discovery|proxy|self-signed-cert-validity)/;
+
+/** Flags that the comparisons of the installation, the addresses and TLS cover. */
+const ELSEWHERE =
+  /^(name|(data|wal)-dir|config-file|(listen|(initial-)?advertise)-.*|(.*-)?(cert|key|trusted-ca)-file|(peer-)?(client-cert-auth|auto-tls))$/;
+
+const OF_TLS = /^(tls-min-version|cipher-suites)$/;
+
+/** The flags that have an argument other than `extraArgs`. */
+const ARGUMENTS: Record<string, string[]> = {
+  "tls-min-version": ["tls", "minVersion"],
+  "cipher-suites": ["tls", "cipherSuites"],
+  "auto-compaction-mode": ["settings", "autoCompaction", "mode"],
+  "auto-compaction-retention": ["settings", "autoCompaction", "retention"],
+};
+
+/** The flags that make a member behave differently from etcd's defaults. */
+function inEffect(flags: Record<string, string>, minor: Minor): Record<string, string> {
+  const compacts = !isDefault("auto-compaction-retention", flags["auto-compaction-retention"] ?? "0", minor);
+  const entries = Object.entries(flags).filter(
+    ([flag, value]) =>
+      !UNUSED.test(flag) &&
+      !ELSEWHERE.test(flag) &&
+      !isDefault(flag, value, minor) &&
+      (compacts || flag !== "auto-compaction-mode"),
+  );
+  return Object.fromEntries(entries);
+}
+
+function isSameValue(one: string | undefined, other: string | undefined): boolean {
+  if (one === other || one === undefined || other === undefined) return one === other;
+  const isWord = /^[a-z]+$/i.test(one);
+  return [goDuration, ...(isWord ? [goBoolean] : [])].some(
+    (read) => read(one) !== undefined && read(one) === read(other),
+  );
+}
+
+export function* flags(member: Candidate): Iterable<Difference> {
+  const { etcd, spec } = member;
+  const minor = minorOf(etcd.version ?? spec.version);
+  const next = nextFlags(member);
+  const [before, after] = [inEffect(etcd.flags, minor), inEffect(next, minor)];
+  for (const flag of new Set([...Object.keys(before), ...Object.keys(after)])) {
+    if (isSameValue(before[flag], after[flag]) || (OF_TLS.test(flag) && !hasTls(etcd))) continue;
+    if (flag === "force-new-cluster") yield forcedCluster(member);
+    else if (flag === "feature-gates") yield* lostGates(member, before[flag], after[flag]);
+    else if (!hasFlag(minor, flag) && before[flag] !== undefined)
+      yield {
+        name: flag,
+        path: "adopt",
+        what: `runs with --${flag}, and would lose it: pulumi-etcd does not know this flag`,
+      };
+    else if (next[flag] === undefined || isFromDefaults(member, flag))
+      yield changedFlag(member, flag, minor, next[flag]);
+  }
+}
+
+/** `defaults: 2` turns on compaction, which deletes history for good. */
+function isFromDefaults(member: Candidate, flag: string): boolean {
+  return (
+    flag.startsWith("auto-compaction-") && !isSet(member, ...ARGUMENTS[flag]!) && !isSet(member, "extraArgs", flag)
+  );
+}
+
+function changedFlag({ etcd }: Candidate, flag: string, minor: Minor, next: string | undefined): Difference {
+  const presentOn = (each: InstalledEtcd): string =>
+    inEffect(each.flags, minor)[flag] ?? defaultOf(flag) ?? "etcd's default";
+  const value = presentOn(etcd);
+  const path = ARGUMENTS[flag] ?? ["extraArgs", flag];
+  return {
+    name: flag,
+    path: path.reduce(joinPath, ""),
+    what: `runs with --${flag}=${value}, and would ${next === undefined ? "lose this setting" : `get ${next}`}`,
+    keep: setting(path, flag === "cipher-suites" ? value.split(",") : value, presentOn),
+    byHand: "Set it to the value for all members",
+  };
+}
+
+/** etcd takes all gates in one flag, and the program may set only some. */
+function lostGates({ spec }: Candidate, before = "", after = ""): Difference[] {
+  const nameOf = (gate: string): string => gate.split("=")[0]!.trim();
+  const lost = before.split(",").filter((gate) => gate !== "" && !after.split(",").map(nameOf).includes(nameOf(gate)));
+  if (lost.length === 0) return [];
+  const value = [spec.extraArgs["feature-gates"] ?? [], lost].flat().join(",");
+  return [
+    {
+      name: "feature-gates",
+      path: "extraArgs.feature-gates",
+      what: `runs with --feature-gates=${before}, and would lose ${lost.join(", ")}`,
+      keep: setting(["extraArgs", "feature-gates"], value, (each) => each.flags["feature-gates"] ?? "none"),
+      byHand: "Set it to the gates for all members",
+    },
+  ];
+}
+
+/** If a member had to go back to a unit with this flag, it would leave its peers. */
+function forcedCluster({ spec }: Candidate): Difference {
+  return {
+    name: "force-new-cluster",
+    path: "adopt",
+    what: "runs with --force-new-cluster, which would remove all other members at its next start",
+    byHand: `${ONE_AT_A_TIME}, remove the flag, ${RESTART}`,
+    mustStay: spec.replicas > 1,
+  };
+}
+
+/** During the rolling restart, some members have the old flags and some have the new ones. */
+export function impossibleMix({ spec, etcd }: Candidate): AdoptionProblem[] {
+  const running = Object.entries(inEffect(etcd.flags, minorOf(spec.version))).filter(([flag]) => !OF_TLS.test(flag));
+  try {
+    classify({ ...spec, settings: {}, extraArgs: Object.fromEntries(running) }, spec);
+    return [];
+  } catch (error) {
+    if (error instanceof ConfigError) return error.problems.map((each) => ({ ...each, code: "ETCD_HOST_MISMATCH" }));
+    throw error;
+  }
+}
+
+/** Variables of Go and gRPC that hold no secret. The values of all others are never printed. */
+const PUBLIC = /^(GO(GC|MAXPROCS|MEMLIMIT|DEBUG|TRACEBACK)|GRPC_GO_\w+|SSL_CERT_(FILE|DIR)|TZ)$/;
+
+/** The variables that systemd or a shell sets, and those meant for etcdctl. */
+const NOT_FOR_ETCD =
+  /^(PATH|LANG(UAGE)?|LC_\w+|HOME|USER|LOGNAME|SHELL|SHLVL|(OLD)?PWD|TERM|_|INVOCATION_ID|JOURNAL_STREAM|NOTIFY_SOCKET|WATCHDOG_\w+|SYSTEMD_\w+|MEMORY_PRESSURE_\w+|\w+_DIRECTORY|ETCDCTL_\w+|DAEMON_ARGS)$/;
+
+export function* variables({ spec, etcd }: Candidate): Iterable<Difference> {
+  const dropIns = Object.values(keptDropIns(etcd)).join("\n");
+  for (const [name, value] of Object.entries(etcd.variables)) {
+    const stays = spec.extraEnv.some((each) => each.name === name) || isSetIn(dropIns, name);
+    if (stays || value === "" || NOT_FOR_ETCD.test(name) || (name === "GOMAXPROCS" && value === etcd.cpus)) continue;
+    const keep: Keep = {
+      fix: `Add { name: "${name}", value: ${JSON.stringify(value)} }`,
+      edits: [[["extraEnv", { name }, "value"], value]],
+      presentOn: (each) => each.variables[name] ?? "none",
+    };
+    const shown = PUBLIC.test(name) ? `${name}=${value}` : `the variable ${name}`;
+    yield {
+      name,
+      path: "extraEnv",
+      what: `runs with ${shown}, and would lose it`,
+      keep: PUBLIC.test(name) ? keep : undefined,
+      byHand: `To keep it, set it with \`Environment=\` in a drop-in of its own (\`systemctl edit ${spec.hosts!.service}\`)`,
+    };
+  }
+}
+
+function isSetIn(dropIns: string, name: string): boolean {
+  const lines = dropIns.split("\n").filter((line) => /^\s*Environment\s*=/.test(line));
+  return lines.some((line) => line.split(/[\s"'=]+/).includes(name));
+}

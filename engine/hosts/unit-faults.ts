@@ -1,0 +1,32 @@
+import { type CodedProblem, codedProblem, type HostsSpec } from "../../config";
+import { renderInstalled } from "../../manifests";
+import type { HostsCluster } from "../cluster";
+import type { HostFacts } from "../ports";
+
+/** Why the units of this config would not run. Each host tries its own, without starting etcd. */
+export async function unitProblems({ spec, ports }: HostsCluster): Promise<CodedProblem[]> {
+  const { units } = renderInstalled(spec, undefined).spec.template;
+  const found = spec.hosts!.members.map(async ({ name }) =>
+    (await ports.hosts.unitFaults(name, units[name])).map(({ rule, fix }) =>
+      codedProblem("ETCD_HOST_MISMATCH", `hosts[${name}]`, undefined, `its member ${rule}`, fix),
+    ),
+  );
+  return (await Promise.all(found)).flat();
+}
+
+/** Refuses to replace data that has a disk mounted in it, because the members would stop before that fails. */
+export function mountProblems({ service }: HostsSpec, facts: HostFacts[]): CodedProblem[] {
+  return facts.flatMap(({ name, mounts = [] }) =>
+    mounts.slice(0, 1).map((path) => {
+      const rule = `has a file system mounted at ${path}, so its member's data cannot be replaced`;
+      const move = `systemctl stop ${service} && cp -a ${path} ${path}.copy && umount ${path} && mv -T ${path}.copy ${path} && systemctl start ${service}`;
+      return codedProblem(
+        "ETCD_HOST_MISMATCH",
+        `hosts[${name}]`,
+        undefined,
+        rule,
+        `On one host at a time, run \`${move}\`, and remove the mount from /etc/fstab`,
+      );
+    }),
+  );
+}

@@ -28,8 +28,8 @@ function problemOf({ service }: HostsSpec, name: string, { other, services = [] 
   if (services.length === 0)
     return mismatch("adopt", true, rule, `Start it. To create a new cluster, leave adopt out. ${CONTAINERS}`);
   const old = services.length === 1 ? services[0] : "OLD";
-  const rename = `systemctl cat ${old} >/etc/systemd/system/${service}.service && systemctl daemon-reload && systemctl disable --now ${old} && systemctl start ${service} && systemctl enable ${service}`;
-  const fix = `No block can fix this. If all hosts have the same unit, set service to it. Otherwise rename the unit, on one host at a time: \`${rename}\`. If the unit has specifiers such as %i, write their values into it first`;
+  const rename = `\`systemctl cat ${old} >/etc/systemd/system/${service}.service && systemctl daemon-reload && systemctl disable --now ${old} && systemctl start ${service} && systemctl enable ${service}\``;
+  const fix = `No block can fix this. If all hosts have the same unit, set service to it. Otherwise rename the unit, on one host at a time: ${rename}. If the unit has specifiers such as %i, write their values into it first`;
   return mismatch("service", service, `${rule}, but as ${services.join(" and ")}`, fix);
 }
 

@@ -92,6 +92,11 @@ function clientCas(etcd: InstalledEtcd): X509Certificate[] {
   return servesTls(etcd) ? casIn(etcd, etcd.flags["trusted-ca-file"]) : [];
 }
 
+function trustedByPeers(etcd: InstalledEtcd): X509Certificate[] {
+  const servesPeers = urlsOf(etcd, "listen-peer-urls").some((url) => schemeOf(url) === "https");
+  return servesPeers ? casIn(etcd, etcd.flags["peer-trusted-ca-file"]) : [];
+}
+
 /** The CAs of the member's own certificates, and the CAs above them. */
 function signersOf(etcd: InstalledEtcd, ...aliases: ("server" | "peer")[]): X509Certificate[] {
   const cas = casIn(etcd, ...caFiles(etcd));
@@ -133,22 +138,24 @@ export function* lostCas(member: Candidate): Iterable<Difference> {
   }
 }
 
-/** The client port must admit no certificate that it refuses now. */
+/** No port may admit a certificate that it refuses now. If clients need one, `peerCas` covers the peer port. */
 export function* addedCas(member: Candidate): Iterable<Difference> {
   const { spec, etcd, all, program, ca = "" } = member;
-  const trusted = clientCas(etcd);
-  if (!program || !spec.tls || trusted.length === 0 || spec.tls.client.allowedNames) return;
+  const port = clientCas(etcd).length > 0 ? "client" : "peer";
+  const trusted = port === "client" ? clientCas(etcd) : trustedByPeers(etcd);
+  const hasNames = port === "client" ? spec.tls?.client.allowedNames : spec.tls?.peer;
+  if (!program || !spec.tls || trusted.length === 0 || hasNames) return;
   // Members have one trust bundle, and a pause keeps every CA that any of them has on either port.
   const kept = spec.tls.pauseCAChange ? all.flatMap((each) => casIn(each, ...caFiles(each))) : [];
   const coming = [...certificatesOf(ca), ...kept].filter((each) => endOf(each) > etcd.now);
   for (const [index, each] of coming.entries()) {
     const isKnown = isAmong(each, [...trusted, ...listedCas(member), ...coming.slice(0, index)]);
     if (isKnown || chainsTo(String(each), trusted.join(""))) continue;
-    const names = `To limit the clients, set ${keyName("tls.client.allowedNames")}`;
+    const names = `To admit only certain names, set ${keyName(port === "client" ? "tls.client.allowedNames" : "tls.peer.membersOnly")}`;
     yield {
       name: nameOf(each),
       path: isAmong(each, kept) ? "adopt" : "ca",
-      what: `would admit every client with a certificate below the CA ${inOneLine(each.subject)}, which its client port does not trust now`,
+      what: `would admit every client with a certificate below the CA ${inOneLine(each.subject)}, which its ${port} port does not trust now`,
       byHand: isAmong(each, kept)
         ? `Members have one trust bundle for all hosts and both ports. ${names}`
         : "Remove that CA from `ca`, unless it signs the new certificates. Members need no root above an intermediate CA",
@@ -158,9 +165,8 @@ export function* addedCas(member: Candidate): Iterable<Difference> {
 
 /** With one trust bundle, only names can keep the clients' certificates off the peer port. */
 export function* peerCas({ spec, etcd }: Candidate): Iterable<Difference> {
-  const trusted = casIn(etcd, etcd.flags["peer-trusted-ca-file"]);
-  const servesPeers = urlsOf(etcd, "listen-peer-urls").some((url) => schemeOf(url) === "https");
-  if (!spec.tls || spec.tls.peer || !servesPeers || trusted.length === 0) return;
+  const trusted = trustedByPeers(etcd);
+  if (!spec.tls || spec.tls.peer || trusted.length === 0) return;
   if (clientCas(etcd).every((ca) => isAmong(ca, trusted))) return;
   const fix = "Set it, so that the peer port keeps rejecting client certificates";
   yield {

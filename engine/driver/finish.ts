@@ -3,6 +3,7 @@ import { finalStage } from "../../manifests";
 import { deletedObjects, lastBackup, supportingObjectsOf, type TrustOutputs, trustOutputs } from "../checks";
 import { Cluster, early, isOnKubernetes, type KubeCluster } from "../cluster";
 import { closeBootstrap, guardBootstrap, markVolumes, removeBackupAccount } from "../data";
+import { LEFT_ALARMS } from "../hosts";
 import { reconcilePeerServices } from "../operations/peers";
 import type { Ports } from "../ports";
 import { type MembershipFacts, verifyFirstStart, verifyMembership } from "../update";
@@ -64,7 +65,7 @@ export async function finishUpdate(cluster: Cluster<DriverPorts<Ports>>, request
 }
 
 async function verify(cluster: Cluster, previous: EtcdSpec | undefined): Promise<MembershipFacts> {
-  if (!isOnKubernetes(cluster)) return verifyMembership(cluster);
+  if (!isOnKubernetes(cluster)) return verifyMembership(previous ? cluster : cluster.tolerating(LEFT_ALARMS));
   // Members without a bootstrap ConfigMap cannot start, so the verification would fail.
   await guardBootstrap(cluster, finalStage(cluster.spec).peer);
   return previous ? verifyMembership(cluster, !isOnlyRotated(previous, cluster.spec)) : verifyFirstStart(cluster);

@@ -18,8 +18,10 @@ import type { HostsRequest } from "./actions";
 import { sourceProblems } from "./adoption-tls";
 import { userProblems } from "./adoption-user";
 import { namesOf } from "./health";
-import { mustGoBack } from "./put-back";
 import { oneClusterProblems } from "./stranded";
+
+/** An adoption leaves these alarms as they are. */
+export const LEFT_ALARMS = [NO_SPACE];
 
 interface Remarks {
   notes: string[];
@@ -46,7 +48,7 @@ export async function checkHosts(ports: HostsPorts, request: HostsRequest, isEar
       found.flatMap(({ etcd }, i) => (etcd?.version ? [{ name: names[i]!, server: etcd.version }] : [])),
     ),
   );
-  const asked = new Cluster(ports, spec).tolerating([NO_SPACE]);
+  const asked = new Cluster(ports, spec).tolerating(LEFT_ALARMS);
   const seen = await observe(asked).catch(tolerate(...ANY_FAILURE));
   const adoption: Adoption = {
     spec,
@@ -67,7 +69,7 @@ export async function checkHosts(ports: HostsPorts, request: HostsRequest, isEar
   const pods = await asked.pods();
   const expired = pods.filter(({ stranded }) => stranded === "expired");
   if (expired.length > 0) refuse(oneClusterProblems(spec, await ports.hosts.survey()));
-  else if (!pods.some(mustGoBack)) await assertHealthy(asked);
+  else await assertHealthy(asked);
   // A preview that does not know the new certificates has no plan that would show the restarts.
   const restarts = expired.length === 0 ? RESTARTS : `${namesOf(expired)}: ${RESTARTS_EXPIRED}`;
   return {

@@ -1,5 +1,5 @@
 export { close, type HostsRequest, type HostsWork, handOverLeaves, install, takeOwnership } from "./actions";
-export { checkHosts } from "./adoption";
+export { checkHosts, LEFT_ALARMS } from "./adoption";
 export { isForming } from "./bootstrap";
 export { destroyHosts } from "./destroy";
 export { checkGivenCertificates, handedProblems } from "./handed";

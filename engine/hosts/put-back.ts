@@ -14,8 +14,25 @@ import { namesOf } from "./health";
  * So a member that does not come back can return to them, even if it has no peers and nobody rendered that unit.
  */
 
-export function mustGoBack(pod: LivePod): boolean {
-  return pod.hasPrevious === true && isDown(pod);
+/** Long enough for a member that keeps failing to exit once more. */
+const RUN_MS = 10_000;
+
+/** Whether the member has not served on its new unit yet. */
+function isOnTrial({ hasPrevious, ready }: LivePod): boolean {
+  return hasPrevious === true && !ready;
+}
+
+/** The members, each as of a moment at which it is down, if it keeps failing on a new unit. */
+async function betweenStarts(cluster: HostsCluster): Promise<LivePod[]> {
+  const { clock } = cluster.ports;
+  const end = clock.monotonic() + RUN_MS;
+  let pods = await cluster.pods();
+  while (pods.some((pod) => isOnTrial(pod) && !isDown(pod)) && clock.monotonic() < end) {
+    await clock.sleep(500);
+    const failed = pods.filter((pod) => isOnTrial(pod) && isDown(pod));
+    pods = (await cluster.pods()).map((pod) => failed.find(({ name }) => name === pod.name) ?? pod);
+  }
+  return pods;
 }
 
 /** A newer release that has run may have migrated the data. */
@@ -29,7 +46,9 @@ function stepOf({ name }: LivePod): PlanStep {
 
 async function findFailed({ cluster, presence }: HostsWork, previous: EtcdSpec | undefined): Promise<LivePod[]> {
   if (!presence.facts.some(({ hasPrevious }) => hasPrevious)) return [];
-  return (await cluster.pods()).filter((pod) => mustGoBack(pod) && keepsRelease(cluster.spec, previous, pod));
+  return (await betweenStarts(cluster)).filter(
+    (pod) => isOnTrial(pod) && isDown(pod) && keepsRelease(cluster.spec, previous, pod),
+  );
 }
 
 /** Brings back the members that a killed update has left down. If there are any, the preview ends here. */
@@ -68,7 +87,7 @@ export async function putBackAfter(
   const isOverdue = error instanceof DeadlineError && !isFailure(error.cause, "unreached");
   if (!isOverdue && !(error instanceof CannotStart)) return error;
   try {
-    const pods = await cluster.pods();
+    const pods = await betweenStarts(cluster);
     const verdicts = await Promise.all(pods.map((pod) => hasFailed(cluster, pod, pods)));
     const failed = pods.filter((pod, index) => verdicts[index] && keepsRelease(cluster.spec, previous, pod));
     if (failed.length === 0) return error;
@@ -85,7 +104,7 @@ export async function putBackAfter(
 
 /** A member that runs has failed only if it has read its database, and all its peers are there to serve with. */
 async function hasFailed(cluster: HostsCluster, pod: LivePod, all: LivePod[]): Promise<boolean> {
-  if (!pod.hasPrevious || pod.ready || !pod.running) return mustGoBack(pod);
+  if (!isOnTrial(pod) || !pod.running) return isOnTrial(pod) && isDown(pod);
   const hasPeers = all.every((other) => other === pod || other.ready);
   return hasPeers && (await cluster.publicStatus(pod).catch(tolerate("no-answer"))) !== undefined;
 }
@@ -98,7 +117,7 @@ async function putBack(asked: HostsCluster, failed: LivePod[]): Promise<LivePod[
   for (const { name } of failed)
     await cluster.wait("ETCD_QUORUM_AT_RISK", `${name} to stop`, async () => {
       const pod = (await cluster.pods()).find((each) => each.name === name);
-      if (!pod?.hasPrevious || pod.ready) return { done: undefined };
+      if (!pod || !isOnTrial(pod)) return { done: undefined };
       return (await tryStop(cluster, { reason: "put-back", pod, workload })) ?? { done: undefined };
     });
   const failures = new FailureWatch(cluster);

@@ -19,13 +19,13 @@ export function mountProblems({ service }: HostsSpec, facts: HostFacts[]): Coded
   return facts.flatMap(({ name, mounts = [] }) =>
     mounts.slice(0, 1).map((path) => {
       const rule = `has a file system mounted at ${path}, so its member's data cannot be replaced`;
-      const move = `systemctl stop ${service} && cp -a ${path} ${path}.copy && umount ${path} && mv -T ${path}.copy ${path} && systemctl start ${service}`;
+      const move = `\`systemctl stop ${service} && cp -a ${path} ${path}.copy && umount ${path} && mv -T ${path}.copy ${path} && systemctl start ${service}\``;
       return codedProblem(
         "ETCD_HOST_MISMATCH",
         `hosts[${name}]`,
         undefined,
         rule,
-        `On one host at a time, run \`${move}\`, and remove the mount from /etc/fstab`,
+        `On one host at a time, run ${move}, and remove the mount from /etc/fstab`,
       );
     }),
   );

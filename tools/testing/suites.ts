@@ -56,7 +56,7 @@ export const SUITES: Record<string, Suite> = {
         ["etcd-3.6"],
       ),
   },
-  adoption: { files: filesOf("hosts/adoption/*"), run: adoption },
+  adoption: { files: filesOf("hosts/adoption/**/*"), run: adoption },
   apiserver: { run: apiserver },
   monitoring: { run: monitoring },
   install: { run: () => jest("installations", ["--runInBand", "--verbose", ...projects("install")], process.env) },

@@ -27,7 +27,7 @@ import type { ExitCause, LivePod, SecretMaterial } from "../../ports";
 import { type HttpAnswer, tryGet } from "../etcd";
 import { exitCause, lastError } from "../exit-reason";
 import { expandHome } from "../home";
-import { activateScript } from "./activation";
+import { activateScript } from "./activation-scripts";
 import { type ForeignMember, findForeignMember, overwrittenPod } from "./adoption";
 import { configuredHash } from "./configured-hash";
 import { stampOf } from "./copied-binary";
@@ -36,7 +36,7 @@ import { type HostState, readState } from "./host-state";
 import { Readiness } from "./readiness";
 import { inspectScript, readFolderScript, sectionsOf, writeLeafScript, writeScript } from "./scripts";
 import type { Ssh } from "./ssh";
-import { readFaults, unitCheckScript } from "./unit-check";
+import { readFaults, unitCheckScript } from "./unit-check-scripts";
 import { unitFailure } from "./unit-failure";
 import { nameIn } from "./verified-name";
 
@@ -71,6 +71,7 @@ export class Host {
   readonly #readiness = new Readiness((path, timeoutMs) => this.#page(path, timeoutMs));
   /** As of the last call to `state`. */
   #isOverwritten = false;
+  #isForeign = false;
 
   constructor(
     readonly ssh: Ssh,
@@ -88,6 +89,7 @@ export class Host {
   async state(): Promise<HostState> {
     const state = readState(this.hosts, sectionsOf(await this.ssh.run(inspectScript(this.hosts))));
     this.#isOverwritten = state.overwritten;
+    this.#isForeign = state.foreign !== undefined;
     return state;
   }
 
@@ -98,9 +100,9 @@ export class Host {
   }
 
   /** The member that somebody else set up. Undefined if none is running, or if it may not be adopted. */
-  async foreignMember(): Promise<ForeignMember | undefined> {
+  async foreignMember(asksProgram = false): Promise<ForeignMember | undefined> {
     if (!this.adopts && !this.#isOverwritten) return undefined;
-    return findForeignMember(this.ssh, this.hosts, this.place);
+    return findForeignMember(this.ssh, this.hosts, this.place, asksProgram);
   }
 
   /** Keeps what the member needs from its old installation. Skipped if an installer has overwritten this program's unit. */
@@ -123,6 +125,9 @@ export class Host {
 
   /** Opens a connection from the host itself to a port of its member. */
   async open(port: number): Promise<Duplex> {
+    // Before an adoption, another program may have the metrics port.
+    const unadopted = port === METRICS_PORT && this.#isForeign ? await this.foreignMember() : undefined;
+    if (unadopted) return unadopted.open(port);
     try {
       return await this.ssh.forward(dialledAddress(this.place, port), port);
     } catch (error) {

@@ -13,7 +13,7 @@ import type {
 } from "../../ports";
 import type { HostsDeleting } from "../../ports/deleting";
 import type { HostsStopping } from "../../ports/stopping";
-import { putBackScript } from "./activation";
+import { putBackScript } from "./activation-scripts";
 import {
   etcdServicesScript,
   otherProgram,
@@ -146,7 +146,7 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
 
   async #foundOn(host: Host, { installed, foreign }: HostState): Promise<FoundHost> {
     if (installed) return { isOwn: true };
-    const member = await host.foreignMember();
+    const member = await host.foreignMember(true);
     if (member) return { isOwn: false, etcd: await member.describe() };
     if (foreign === undefined) return { isOwn: false, services: linesOf(await host.ssh.run(etcdServicesScript())) };
     return { isOwn: false, other: otherProgram(await host.ssh.run(runningScript(this.#spec.service))) };

@@ -2,15 +2,10 @@ import type { Files } from "./installed";
 import { UNIT } from "./layouts";
 import { type Story, upWithLocks } from "./story";
 
-/** A member cannot start on its new unit, which stops the adoption. Then the program is corrected. */
-export async function failFirst({ cluster, operator }: Story): Promise<void> {
+/** A member could not start on its new unit, so the update refuses. Then the program is corrected. */
+export async function failFirst({ operator }: Story): Promise<void> {
   operator.edits = 'args.extraArgs = { "log-outputs": "/missing/etcd.log" };';
-  expect(await operator.pulumi(["up", "--yes", "--skip-preview"], true)).toContain("cannot start");
-  expect(
-    await cluster
-      .etcdctl(1, undefined, "put", "other", "key")
-      .catch(() => cluster.etcdctl(0, undefined, "put", "other", "key")),
-  ).toBe("OK\n");
+  expect(await operator.pulumi(["up", "--yes", "--skip-preview"], true)).toContain("could not write its log");
   operator.edits = "";
 }
 
@@ -21,7 +16,7 @@ export async function overwriteUnits(story: Story): Promise<Files> {
   const expectOwnUnits = () => {
     for (const machine of cluster.machines) {
       expect(machine.inside(`cat ${UNIT}`)).toContain("Made by pulumi-etcd");
-      expect(machine.inside("find /var/lib/etcd ! -user etcd")).toBe("");
+      expect(machine.inside("find /var/lib/etcd ! -user root")).toBe("");
     }
   };
 

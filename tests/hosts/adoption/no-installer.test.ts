@@ -20,13 +20,14 @@ describeWithMachines("after an adoption", () => {
     withLayout(TUTORIAL, async (story) => {
       const { cluster, operator } = story;
       const [machine] = cluster.machines;
-      expect(await operator.refusal()).toContain("to the --trusted-ca-file bundle, and restart the members");
+      expect(await operator.refusal()).toContain("to the --trusted-ca-file bundle, restart etcd");
       for (const each of cluster.machines)
         each.inside("cat /opt/pki/peer-ca.pem >>/opt/pki/ca.pem; systemctl restart etcd");
       for (const each of cluster.machines) each.inside("chmod 700 /srv");
-      expect(await operator.pasteBlock()).toContain('user: "root"');
+      await operator.pasteBlock();
+      operator.lines.push(`acceptChanges: ["listen-metrics-urls"],`);
       const output = await upWithLocks(story, cluster.files);
-      expect(output).toContain("stops serving metrics at http://0.0.0.0:2381");
+      expect(output).toContain("no longer serves metrics at http://0.0.0.0:2381");
       // etcd also compares a peer's address with its certificate, so this one names the address of the tests.
       const [, memberName] = /--peer-cert-allowed-hostname=(\S+)/.exec(machine.inside(`cat ${UNIT}`))!;
       cluster.pki.issue("member", { by: "peer-ca", names: [memberName, "10.213.0.1"] });

@@ -95,7 +95,7 @@ describeWithMachines("a unit that could not run", () => {
         await follow("needs a group kv");
         await follow("could not write its log /usr/local/etcd.log");
 
-        const holder = `systemd-socket-activate -l 127.0.0.1:2381 true`;
+        const holder = `systemd-socket-activate -l 127.0.0.1:2381 sleep infinity`;
         machine.inside(`systemd-run --unit=other ${holder}; chmod 700 /usr/local/bin`);
         cluster.put(machine, `${UNIT}.d/hide.conf`, "[Service]\nInaccessiblePaths=/var/lib\n");
         const refusal = await operator.refusal();

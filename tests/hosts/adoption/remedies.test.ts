@@ -144,6 +144,15 @@ describeWithMachines("the remedies work on three members while a client writes",
           await operator.up();
         });
         await operator.expectNoChanges();
+
+        // The guide's way back to the previous unit.
+        const urn = "urn:pulumi:production::shop::etcd:index:EtcdHosts::etcd";
+        await operator.pulumi(["state", "delete", "--target-dependents", "--force", "--yes", urn]);
+        const back = "mv etcd.service.replaced etcd.service; rm etcd.service.d/10-pulumi-etcd-*";
+        const dropIn = "mv etcd.service.d/user.conf.replaced etcd.service.d/user.conf";
+        await whileWriting(cluster, () =>
+          oneAtATime(cluster, (machine) => machine.inside(`cd /etc/systemd/system; ${back}; ${dropIn}`)),
+        );
       },
     ),
   );
@@ -187,6 +196,7 @@ describeWithMachines("the remedies work on three members while a client writes",
         const release = await cluster.holdLocks(files, 10);
         const [commands] = await refusedFor(story, "If root has no password");
         for (const command of commands.split("; ")) await cluster.etcdctl(0, files, ...command.split(" ").slice(1));
+        operator.lines.push('tls: { certificates: [{ alias: "client", commonName: "updates" }] },');
         expect(await operator.pasteBlock()).toContain('commonName: "root"');
         await operator.up();
         await cluster.etcdctl(0, files, "user", "delete", "node1");

@@ -30,7 +30,7 @@ const TABLE: Record<string, Row> = {
   "Percona's guide": {
     has: ['version: "3.5.'],
     lacks: /tls|extra|dataDir/,
-    title: "after a member that cannot start on its new unit has stopped the first update",
+    title: "after a unit that could not run has stopped the first update",
     before: failFirst,
   },
   Kubespray: {

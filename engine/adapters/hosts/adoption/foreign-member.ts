@@ -60,8 +60,9 @@ export async function findForeignMember(
   ssh: Ssh,
   hosts: HostsSpec,
   place: HostSpec,
+  asksProgram: boolean,
 ): Promise<ForeignMember | undefined> {
-  const etcd = readRunning(await ssh.run(runningScript(hosts.service)));
+  const etcd = readRunning(await ssh.run(runningScript(hosts.service, asksProgram)));
   const file = etcd?.flags["config-file"];
   if (!etcd || file === undefined) return etcd && new ForeignMember(ssh, etcd, hosts, place);
   const lines = [...section("changed", `stat -L -c %Y ${quote(file)}`), ...section("text", `cat ${quote(file)}`)];

@@ -19,8 +19,8 @@ export function section(name: string, command: string): string[] {
 const IS_ETCD =
   'is_etcd() { case $(readlink "/proc/$1/exe" 2>/dev/null) in */etcdctl* | */etcdutl*) false ;; *) readlink "/proc/$1/exe" 2>/dev/null | grep -q "/etcd[^/]*$" && [ "/proc/$1/root" -ef / ] ;; esac; }';
 
-/** Prints the input for `readRunning`. */
-export function runningScript(service: string): string {
+/** Prints the input for `readRunning`. `asksProgram`: whether to run etcd for its version and its flags, which is slow. */
+export function runningScript(service: string, asksProgram = false): string {
   const unit = quote(`${service}.service`);
   return shellScript([
     IS_ETCD,
@@ -47,8 +47,12 @@ export function runningScript(service: string): string {
       "link",
       'link=$(tr "\\0" "\\n" <"/proc/$pid/cmdline" | head -n 1); [ "$link" -ef "/proc/$pid/exe" ] && echo "$link"',
     ),
-    ...section("version", "etcd --version"),
-    ...section("flags", "etcd --help 2>&1 | sed -n 's/^ *--\\([a-z0-9-]*\\).*/\\1/p'"),
+    ...(asksProgram
+      ? [
+          ...section("version", "etcd --version"),
+          ...section("flags", "etcd --help 2>&1 | sed -n 's/^ *--\\([a-z0-9-]*\\).*/\\1/p'"),
+        ]
+      : []),
     ...section("user", 'stat -c %U "/proc/$pid"'),
     ...section("group", 'stat -c %G "/proc/$pid"'),
     ...section("folder", 'readlink "/proc/$pid/cwd"'),

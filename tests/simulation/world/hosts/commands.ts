@@ -12,11 +12,11 @@ function mockScripts(path: string) {
 }
 
 jest.mock("../../../../engine/adapters/hosts/scripts", () => mockScripts("../../../../engine/adapters/hosts/scripts"));
-jest.mock("../../../../engine/adapters/hosts/activation", () =>
-  mockScripts("../../../../engine/adapters/hosts/activation"),
+jest.mock("../../../../engine/adapters/hosts/activation-scripts", () =>
+  mockScripts("../../../../engine/adapters/hosts/activation-scripts"),
 );
-jest.mock("../../../../engine/adapters/hosts/unit-check", () =>
-  mockScripts("../../../../engine/adapters/hosts/unit-check"),
+jest.mock("../../../../engine/adapters/hosts/unit-check-scripts", () =>
+  mockScripts("../../../../engine/adapters/hosts/unit-check-scripts"),
 );
 jest.mock("../../../../engine/adapters/hosts/data-scripts", () =>
   mockScripts("../../../../engine/adapters/hosts/data-scripts"),

@@ -99,7 +99,7 @@ test("peer and client use the server's certificate if they have none", () => {
 test.each([
   [{ hosts: [] }, "etcd:hosts: must have 1 to 7 hosts"],
   [{}, "etcd:hosts: is required"],
-  [{ hosts: [{ name: "a b", address: "10.0.0.1" }] }, "etcd:hosts[0].name: must be a DNS name"],
+  [{ hosts: [{ name: "a,b", address: "10.0.0.1" }] }, "etcd:hosts[0].name: must be one line"],
   [
     { hosts: [hosts[0], { ...hosts[1], address: "10.240.0.10" }] },
     "etcd:hosts[1].address: must be unique, but hosts[0] has the same address",

@@ -228,6 +228,13 @@ describe("the CAs", () => {
     expect(first.pasted().texts).toEqual([]);
   });
 
+  test("get no addition on the peer port either, if clients need no certificate", () => {
+    const member = trusting(own.ca, {}, { "trusted-ca-file": "", "client-cert-auth": "false" });
+    expect(preview([member], TLS, withKey(own.ca + other.ca)).pasted().texts).toEqual([
+      expect.stringContaining("its peer port does not trust"),
+    ]);
+  });
+
   test("are not replaced by the key of another CA without a pause", () => {
     expect(preview([trusting(own.ca)], TLS, withKey(other.ca)).next.tls).toEqual({ pauseCAChange: true });
   });

@@ -54,7 +54,7 @@ export const STEPS = [
   ...each("decline", { request: "etcd:rollout.replace: db-1" }),
   ...each("grow-volumes", { members: ["db-0", "db-1"], size: "8Gi" }),
   ...each("scale-back", { workload: "StatefulSet", from: 2, to: 3 }),
-  ...each("adopt install uninstall", { owner: "acme/etcd/dev", member: "a", address: "192.0.2.1" }),
+  ...each("adopt install put-back uninstall", { owner: "acme/etcd/dev", member: "a", address: "192.0.2.1" }),
   ...each("install install-certificate", { member: "a", hasData: true, folder: "server" }),
   ...each("restore-files set-timer remove-timer", { host: "a", hosts: ["a", "b"], path: "/etc/etcd/tls" }),
   ...each("install-certificate discard close-bootstrap further"),

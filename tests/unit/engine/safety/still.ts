@@ -70,6 +70,8 @@ export class Still {
     return this;
   }
 
+  unitFaults = [];
+
   onHosts() {
     const members = this.pods.map(({ name, ordinal }) => ({ name, address: `10.0.0.${ordinal}` }));
     this.spec = { ...this.spec, hosts: { service: "etcd", members } };
@@ -141,7 +143,11 @@ export class Still {
   private hostPorts() {
     return {
       members: { workload: () => this.workload, pods: () => this.pods, ...this.recording("restart") },
-      hosts: { survey: () => this.facts, ...this.recording("retire", "uninstall", "release", "wipe") },
+      hosts: {
+        survey: () => this.facts,
+        unitFaults: () => this.unitFaults,
+        ...this.recording("putBack", "retire", "uninstall", "release", "wipe"),
+      },
       ledger: { read: () => ({ text: JSON.stringify(this.ledger) }) },
     };
   }

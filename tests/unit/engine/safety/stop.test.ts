@@ -262,6 +262,18 @@ describe("a restart", () => {
     expect(still.deeds).toEqual([["restart", still.spec, still.pods[2]]]);
     expect(still.calls).not.toContain("pods");
   });
+
+  test("on hosts needs a next unit that can run, unless it puts back the previous one", async () => {
+    const still = Object.assign(new Still().onHosts(), {
+      unitFaults: [{ rule: "could not run etcd", fix: "Install it" }],
+    });
+    await expect(stop(still, "rolling-restart")).rejects.toThrow(
+      "db-2 was not restarted, because it could not run etcd",
+    );
+    expect(still.deeds).toEqual([]);
+    await stop(still, "put-back");
+    expect(still.deeds).toEqual([["putBack", "db-2"]]);
+  });
 });
 
 test.each([

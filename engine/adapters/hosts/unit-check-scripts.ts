@@ -12,7 +12,7 @@ import {
   quote,
   shellScript,
 } from "../../../manifests";
-import { ownership } from "./activation";
+import { ownership } from "./activation-scripts";
 import { stampOf } from "./copied-binary";
 import { isOwn } from "./scripts";
 

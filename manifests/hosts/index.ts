@@ -9,4 +9,4 @@ export { removalCommand } from "./removal";
 export { makeFolder, makeUser, PUT, putFile, quote, shellScript } from "./script";
 export { TRIAL_PORT_OFFSET, trialFiles, trialPlace, trialService } from "./trial";
 export { annotationsIn, environmentOf, flagsIn, hostFlags, isSameUnit, OPEN_FILES } from "./unit";
-export { placeIn, type UnitPlace } from "./unit-place";
+export { listenersIn, placeIn, type UnitPlace } from "./unit-place";

@@ -1,4 +1,4 @@
-import type { Scheme } from "../../config";
+import type { HostSpec, Scheme } from "../../config";
 import { flagsIn } from "./unit";
 
 /** The values of the immutable keys, parsed from a unit file. A field is undefined if the file lacks it. */
@@ -27,4 +27,13 @@ export function placeIn(unit: string): UnitPlace {
     user: find(/^User=(\S+)$/m),
     scheme: find(/--initial-advertise-peer-urls=(https?):/) as Scheme | undefined,
   };
+}
+
+/** The addresses on which the member of a unit file listens. Empty unless this package has written the file. */
+export function listenersIn(unit: string): Partial<Pick<HostSpec, "listenAddress" | "clientListenAddresses">> {
+  if (placeIn(unit).configDir === undefined) return {};
+  const [peers = [], clients = []] = ["listen-peer-urls", "listen-client-urls"].map((flag) =>
+    [...(flagsIn(unit)[flag] ?? "").matchAll(/\/\/\[?([\d.a-f:]+?)\]?:\d+(?=,|$)/g)].map(([, address]) => address!),
+  );
+  return peers[0] && clients[0] ? { listenAddress: peers[0], clientListenAddresses: [clients[0]] } : {};
 }

@@ -16,6 +16,7 @@ import {
   dialledAddress,
   type HostFile,
   layoutOf,
+  listenersIn,
   metricsAddress,
   quote,
   TEMPLATE_HASH,
@@ -72,6 +73,8 @@ export class Host {
   /** As of the last call to `state`. */
   #isOverwritten = false;
   #isForeign = false;
+  /** Where the installed unit listens, which differs from the config until the member has restarted. */
+  #listening: HostSpec;
 
   constructor(
     readonly ssh: Ssh,
@@ -80,7 +83,9 @@ export class Host {
     private readonly hosts: HostsSpec,
     /** Whether a member that somebody else set up may be adopted. */
     private readonly adopts: boolean,
-  ) {}
+  ) {
+    this.#listening = place;
+  }
 
   get name(): string {
     return this.place.name;
@@ -90,6 +95,7 @@ export class Host {
     const state = readState(this.hosts, sectionsOf(await this.ssh.run(inspectScript(this.hosts))));
     this.#isOverwritten = state.overwritten;
     this.#isForeign = state.foreign !== undefined;
+    this.#listening = { ...this.place, ...listenersIn(state.installedText) };
     return state;
   }
 
@@ -129,7 +135,7 @@ export class Host {
     const unadopted = port === METRICS_PORT && this.#isForeign ? await this.foreignMember() : undefined;
     if (unadopted) return unadopted.open(port);
     try {
-      return await this.ssh.forward(dialledAddress(this.place, port), port);
+      return await this.ssh.forward(dialledAddress(this.#listening, port), port);
     } catch (error) {
       const foreign = await this.foreignMember();
       if (!foreign) throw error;
@@ -248,7 +254,7 @@ export class Host {
   }
 
   async #page(path: string, timeoutMs: number): Promise<HttpAnswer | undefined> {
-    const address = metricsAddress(this.place);
+    const address = metricsAddress(this.#listening);
     const connection = await this.ssh.forward(address, METRICS_PORT).catch(() => undefined);
     return connection && tryGet(connection, address, path, timeoutMs);
   }

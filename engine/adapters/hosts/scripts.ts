@@ -194,7 +194,9 @@ export function writeLeafScript(hosts: HostsSpec, name: string, leaf: SecretMate
 }
 
 function beforeWriting(hosts: HostsSpec): string[] {
-  return [...PUT, ...makeUser(hosts), ...foldersOf(hosts).flatMap((folder) => ensureFolder(hosts, folder))];
+  // An existing user may have a group of another name.
+  const makeGroup = `getent group ${quote(hosts.user)} >/dev/null || groupadd --system ${quote(hosts.user)}`;
+  return [...PUT, ...makeUser(hosts), makeGroup, ...foldersOf(hosts).flatMap((folder) => ensureFolder(hosts, folder))];
 }
 
 /**

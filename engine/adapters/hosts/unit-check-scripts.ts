@@ -138,7 +138,7 @@ function underSystemd(hosts: HostsSpec, { unit, adopted }: Trial): string[] {
     "    fi",
     "  done",
     '  printf "%s\\n" Type=oneshot Restart=no EnvironmentFile= TimeoutStartSec=30 SyslogIdentifier=pulumi-etcd-check "ReadWritePaths=$room" ExecStart= "ExecStart=/bin/sh $room/run"',
-    '  [ "$as" = "$user" ] || printf "%s\\n" "User=$as" Group=',
+    '  { [ "$as" = "$user" ] && getent group "$user" >/dev/null; } || printf "%s\\n" "User=$as" Group=',
     '} >"$trial.d/trial.conf"',
     'chmod 0644 "$trial.d/trial.conf"; cp -p unit "$trial"',
     'name=$(basename "$trial")',
@@ -167,7 +167,7 @@ export function unitCheckScript(hosts: HostsSpec, trial: Trial): string {
     `trap 'rm -rf "$room" "$trial" "$trial.d"' EXIT`,
     // A user that the update creates has the rights of nobody.
     `user=${quote(hosts.user)} as=${quote(hosts.user)}`,
-    'if ! id -u "$user" >/dev/null 2>&1; then as=65534; elif ! getent group "$user" >/dev/null; then echo "group $user"; return 0; fi',
+    'if ! id -u "$user" >/dev/null 2>&1; then as=65534; fi',
     `printf '%s\\n' ${IN_SANDBOX.map(quote).join(" ")} >"$room/tests"`,
     ...fileTests(hosts, trial),
     'echo ". $room/tests >$room/said; echo done >>$room/said" >"$room/run"',
@@ -200,7 +200,6 @@ export function readFaults({ user, service }: HostsSpec, output: string): RuleAn
       `could not pass its data to ${user}, because ${posix.normalize(path)} is a symbolic link`,
       "Set user to the owner of the data",
     ],
-    group: () => [`needs a group ${user} for its user`, `Run \`groupadd --system ${user}\``],
     address: (address) => [
       `could not listen on ${address}, which is no address of its host`,
       "Set listenAddress and clientListenAddresses to addresses of the host, or to 0.0.0.0",

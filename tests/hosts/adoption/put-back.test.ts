@@ -92,7 +92,6 @@ describeWithMachines("a unit that could not run", () => {
           expect(refusal).toContain(rule);
           machine.inside(/Run `(.*?)`/.exec(refusal.slice(refusal.indexOf(rule)))![1]);
         };
-        await follow("needs a group kv");
         await follow("could not write its log /usr/local/etcd.log");
 
         const holder = `systemd-socket-activate -l 127.0.0.1:2381 sleep infinity`;
@@ -119,6 +118,11 @@ describeWithMachines("a unit that could not run", () => {
         expect(machine.inside(`stat -c %U /var/lib/etcd/member ${SETTINGS}`)).toBe("kv\nroot\n");
         operator.edits += 'args.hosts[0].clientAddress = "10.99.0.1";';
         expect(await operator.refusal()).toContain("could not listen on 10.99.0.1");
+        machine.inside("ip address add 10.99.0.1/32 dev host0");
+        await operator.up();
+        expect(machine.inside("etcdctl --endpoints=10.99.0.1:2379 member list")).toContain(
+          ":2380, http://10.99.0.1:2379",
+        );
       },
     ),
   );

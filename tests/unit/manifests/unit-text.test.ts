@@ -8,6 +8,7 @@ import {
   dropInOf,
   environmentOf,
   flagsIn,
+  listenersIn,
   placeIn,
   renderInstalled,
 } from "../../../manifests";
@@ -60,6 +61,10 @@ test("clients and peers have their own addresses", () => {
     "initial-advertise-peer-urls": "http://10.0.0.1:2380",
     "listen-client-urls": "http://192.168.0.1:2379,http://127.0.0.1:2379",
     "advertise-client-urls": "http://192.168.0.1:2379",
+  });
+  expect(listenersIn(unitOf(specOf({}, { clientAddress: "fd00::1" })))).toEqual({
+    listenAddress: "10.0.0.1",
+    clientListenAddresses: ["fd00::1"],
   });
   expect(endpointsOf(spec)).toEqual(["http://192.168.0.1:2379"]);
   expect(hostSans(spec.hosts).ipAddresses).toContain("192.168.0.1");

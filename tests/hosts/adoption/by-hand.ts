@@ -1,3 +1,4 @@
+import { setTimeout } from "node:timers/promises";
 import { eventually } from "../../integration/adapters/etcd/etcd-process";
 import { expectWritesKept, Writer } from "../ssh/writer";
 import type { Machine } from "../systemd/machine";
@@ -91,10 +92,11 @@ export async function whileWriting({ machines, files, pki }: Installed, body: ()
     machines.map(({ address }) => address),
     [way],
     `writer-${Date.now()}/`,
-  ).start(5);
+  ).start();
   let tally: Awaited<ReturnType<Writer["stop"]>>;
   try {
-    await body();
+    // A short body would leave too few writes to judge.
+    await Promise.all([body(), setTimeout(3000)]);
   } finally {
     tally = await writer.stop();
   }

@@ -55,6 +55,8 @@ export interface Verdict {
   problems: AdoptionProblem[];
   /** One line for each difference that `acceptChanges` names. */
   accepted: string[];
+  /** The entries of `acceptChanges` that name no difference. */
+  unused: string[];
   /** The spec once the block is pasted. */
   spec: EtcdSpec;
 }
@@ -66,14 +68,15 @@ interface Found {
 
 /** `earlier`: edits that the block has for other reasons. */
 export function compare(given: Adoption, earlier: ArgumentEdit[] = []): Verdict {
-  const verdict: Verdict = { problems: [], accepted: [], spec: given.spec };
+  const verdict: Verdict = { problems: [], accepted: [], unused: [], spec: given.spec };
   const fundamental = [installation.unsupported, addresses.ports].flatMap((each) => differences(given, each));
   if (fundamental.length > 0) return { ...verdict, problems: merged(fundamental, refusal) };
   const start = withEdits(given, earlier);
   let adoption = "spec" in start ? start : given;
-  const named = new Set<string>();
+  const [named, seen] = [new Set<string>(), new Set<string>()];
   const decide = (comparison: Comparison): Found[] => {
     const all = differences(adoption, comparison);
+    for (const { difference } of all) seen.add(difference.name);
     const isAccepted = ({ difference }: Found): boolean =>
       !difference.mustStay && given.accepted.includes(difference.name);
     verdict.accepted.push(...merged(all.filter(isAccepted), refusal).map(({ rule }) => rule));
@@ -97,7 +100,7 @@ export function compare(given: Adoption, earlier: ArgumentEdit[] = []): Verdict 
   const left = decide(addresses.urls).filter(({ difference }) => !named.has(difference.name));
   verdict.problems.push(...merged(left, refusal));
   if (verdict.problems.length === 0) verdict.problems.push(...candidates(adoption).flatMap(impossibleMix));
-  return { ...verdict, spec: adoption.spec };
+  return { ...verdict, unused: given.accepted.filter((name) => !seen.has(name)), spec: adoption.spec };
 }
 
 function candidates({ spec, found, program, ca, hasCaKey, members }: Adoption): Candidate[] {

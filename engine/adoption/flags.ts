@@ -1,5 +1,15 @@
-import { ConfigError, classify, goBoolean, goDuration, hasFlag, joinPath, type Minor, minorOf } from "../../config";
-import type { AdoptionProblem, InstalledEtcd } from "../ports";
+import {
+  ConfigError,
+  canonicalIp,
+  classify,
+  goBoolean,
+  goDuration,
+  hasFlag,
+  joinPath,
+  type Minor,
+  minorOf,
+} from "../../config";
+import type { AdoptionProblem, ArgumentEdit, InstalledEtcd } from "../ports";
 import {
   type Candidate,
   type Difference,
@@ -81,16 +91,30 @@ function isFromDefaults(member: Candidate, flag: string): boolean {
   );
 }
 
-function changedFlag({ etcd }: Candidate, flag: string, minor: Minor, next: string | undefined): Difference {
+/** The names that a flag demands of the certificates that the program issues. */
+function requiredNames(flag: string, value: string): ArgumentEdit[] {
+  const [name = ""] = value.split(",");
+  const edit = (alias: string, key: string, names: unknown): ArgumentEdit => [
+    ["tls", "certificates", { alias }, key],
+    names,
+  ];
+  const named = (alias: string): ArgumentEdit => edit(alias, canonicalIp(name) ? "ipAddresses" : "dnsNames", [name]);
+  if (flag === "peer-cert-allowed-cn") return [edit("peer", "commonName", name)];
+  if (flag === "peer-cert-allowed-hostname") return [named("peer")];
+  return flag === "client-cert-allowed-hostname" ? [named("client"), named("server")] : [];
+}
+
+function changedFlag({ etcd, issues }: Candidate, flag: string, minor: Minor, next: string | undefined): Difference {
   const presentOn = (each: InstalledEtcd): string =>
     inEffect(each.flags, minor)[flag] ?? defaultOf(flag) ?? "etcd's default";
   const value = presentOn(etcd);
   const path = ARGUMENTS[flag] ?? ["extraArgs", flag];
+  const keep = setting(path, flag === "cipher-suites" ? value.split(",") : value, presentOn);
   return {
     name: flag,
     path: path.reduce(joinPath, ""),
     what: `runs with --${flag}=${value}, and would ${next === undefined ? "lose this setting" : `get ${next}`}`,
-    keep: setting(path, flag === "cipher-suites" ? value.split(",") : value, presentOn),
+    keep: { ...keep, edits: [...keep.edits, ...(issues ? requiredNames(flag, value) : [])] },
     byHand: "Set it to the value for all members",
   };
 }

@@ -5,6 +5,5 @@ export { adoptionNotes } from "./notes";
 export { flagsOfProcess } from "./process-flags";
 export { caFiles, clientAuthOf, type LeafPaths, leafOfRunning, stageOfRunning, tlsOfRunning } from "./running-tls";
 export { serviceProblems } from "./services";
-export { requiredNames } from "./tls";
 export { adoptedDropIn } from "./unit-settings";
 export { clientPlace, httpPlace, peerPlace } from "./urls";

@@ -1,6 +1,6 @@
 import type { X509Certificate } from "node:crypto";
-import { canonicalIp, isLoopback, keyName } from "../../config";
-import type { ArgumentEdit, InstalledEtcd } from "../ports";
+import { isLoopback, keyName } from "../../config";
+import type { InstalledEtcd } from "../ports";
 import { anchorsOf, certificatesOf, chainsTo, endOf, inOneLine, issued } from "../x509";
 import { argumentAt, type Candidate, type Difference, type Keep, ONE_AT_A_TIME, RESTART, setting } from "./difference";
 import { caFiles, clientAuthOf, hasTls, leafOfRunning } from "./running-tls";
@@ -145,8 +145,8 @@ export function* addedCas(member: Candidate): Iterable<Difference> {
   const trusted = port === "client" ? clientCas(etcd) : trustedByPeers(etcd);
   const hasNames = port === "client" ? spec.tls?.client.allowedNames : spec.tls?.peer;
   if (!program || !spec.tls || trusted.length === 0 || hasNames) return;
-  // Members have one trust bundle, and a pause keeps every CA that any of them has on either port.
-  const kept = spec.tls.pauseCAChange ? all.flatMap((each) => casIn(each, ...caFiles(each))) : [];
+  // Members have one trust bundle. It has every CA that any of them has on either port, at least until the update ends.
+  const kept = all.flatMap((each) => casIn(each, ...caFiles(each)));
   const coming = [...certificatesOf(ca), ...kept].filter((each) => endOf(each) > etcd.now);
   for (const [index, each] of coming.entries()) {
     const isKnown = isAmong(each, [...trusted, ...listedCas(member), ...coming.slice(0, index)]);
@@ -157,7 +157,7 @@ export function* addedCas(member: Candidate): Iterable<Difference> {
       path: isAmong(each, kept) ? "adopt" : "ca",
       what: `would admit every client with a certificate below the CA ${inOneLine(each.subject)}, which its ${port} port does not trust now`,
       byHand: isAmong(each, kept)
-        ? `Members have one trust bundle for all hosts and both ports. ${names}`
+        ? `Members have one trust bundle for all hosts and both ports, which has this CA at least until the adoption ends. ${names}`
         : "Remove that CA from `ca`, unless it signs the new certificates. Members need no root above an intermediate CA",
     };
   }
@@ -166,7 +166,8 @@ export function* addedCas(member: Candidate): Iterable<Difference> {
 /** With one trust bundle, only names can keep the clients' certificates off the peer port. */
 export function* peerCas({ spec, etcd }: Candidate): Iterable<Difference> {
   const trusted = trustedByPeers(etcd);
-  if (!spec.tls || spec.tls.peer || trusted.length === 0) return;
+  const hasNames = spec.tls?.peer || Object.keys(etcd.flags).some((flag) => flag.startsWith("peer-cert-allowed-"));
+  if (!spec.tls || hasNames || trusted.length === 0) return;
   if (clientCas(etcd).every((ca) => isAmong(ca, trusted))) return;
   const fix = "Set it, so that the peer port keeps rejecting client certificates";
   yield {
@@ -175,20 +176,4 @@ export function* peerCas({ spec, etcd }: Candidate): Iterable<Difference> {
     what: "has different CAs for peers and clients, but would trust both on its peer port",
     keep: { ...setting(["tls", "peer", "membersOnly"], true), fix },
   };
-}
-
-/** The names that the member's allowed-CN and allowed-hostname flags require in the certificates that the program issues. */
-export function requiredNames({ flags }: InstalledEtcd): ArgumentEdit[] {
-  const first = (flag: string): string[] => flags[flag]?.split(",").slice(0, 1) ?? [];
-  const named = (alias: string, name: string): ArgumentEdit => [
-    ["tls", "certificates", { alias }, canonicalIp(name) ? "ipAddresses" : "dnsNames"],
-    [name],
-  ];
-  return [
-    ...first("peer-cert-allowed-cn").map(
-      (name): ArgumentEdit => [["tls", "certificates", { alias: "peer" }, "commonName"], name],
-    ),
-    ...first("peer-cert-allowed-hostname").map((name) => named("peer", name)),
-    ...first("client-cert-allowed-hostname").flatMap((name) => [named("client", name), named("server", name)]),
-  ];
 }

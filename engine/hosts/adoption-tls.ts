@@ -17,18 +17,14 @@ interface Present {
   expired: "certificates" | "ca" | undefined;
 }
 
-interface Coming {
-  /** The spec once the printed block is pasted, which may correct the names and addresses of the hosts. */
-  pasted: EtcdSpec;
-  /** The names that the members' flags require in certificates. */
-  required: ArgumentEdit[];
-}
-
-/** What the program lacks to adopt members with TLS: a certificate source, and the names in the current certificates. */
+/**
+ * What the program lacks to adopt members with TLS: a certificate source, and the names in the current certificates.
+ * `pasted`: the spec once the printed block is pasted, which may correct the names and addresses of the hosts.
+ */
 export async function sourceProblems(
   cluster: HostsCluster,
   request: HostsRequest,
-  { pasted, required: requiredNames }: Coming,
+  pasted: EtcdSpec,
   pods: LivePod[],
 ): Promise<AdoptionProblem[]> {
   const { ports, spec } = cluster;
@@ -43,25 +39,15 @@ export async function sourceProblems(
   const isOver = pods.some(({ stranded }) => stranded === "expired");
   const current: Present = { leaves, expired: isOver ? (isCaOver ? "ca" : "certificates") : undefined };
   const lost = lostNames(request, current, pasted);
-  const forIssued = [...nameEdits(lost), ...requiredNames];
   if (!request.ownServer) {
     const [fault] = await handedProblems(ports, request);
     return !spec.tls || (fault && isNoNewCertificate(request, current))
-      ? [noSource(current, request.leaves.server && fault, forIssued)]
+      ? [noSource(current, request.leaves.server && fault, nameEdits(lost))]
       : pauseProblems(request, current);
   }
-  const flagged = requiredNames.length > 0 && !Object.keys(spec.extraArgs).some((flag) => /cert-allowed/.test(flag));
-  const demanded = codedProblem(
-    "ETCD_HOST_MISMATCH",
-    "tls.certificates",
-    undefined,
-    "must have the names that the members' flags admit",
-    "Add them",
-  );
   return [
     ...pauseProblems(request, current),
     ...(request.hasCaKey ? [...expiredSigner(request, now), ...nameProblems(lost)] : []),
-    ...(flagged ? [{ ...demanded, edits: requiredNames }] : []),
   ];
 }
 

@@ -9,10 +9,10 @@ import {
   upgradesToSupported,
 } from "../../config";
 import { FOREIGN_TEMPLATE } from "../../manifests";
-import { type Adoption, adoptionNotes, argumentsBlock, compare, requiredNames, serviceProblems } from "../adoption";
+import { type Adoption, adoptionNotes, argumentsBlock, compare, serviceProblems } from "../adoption";
 import { Cluster, type HostsCluster, lastingProblem, type Observation, observe, refuse } from "../cluster";
 import { NO_SPACE } from "../members";
-import { type AdoptionProblem, ANY_FAILURE, type FoundHost, type HostsPorts, type Member, tolerate } from "../ports";
+import { type AdoptionProblem, ANY_FAILURE, type HostsPorts, type Member, tolerate } from "../ports";
 import { type LiveVersions, readVersions, refuseUnhealthy } from "../restarts";
 import type { HostsRequest } from "./actions";
 import { sourceProblems } from "./adoption-tls";
@@ -60,11 +60,13 @@ export async function checkHosts(ports: HostsPorts, request: HostsRequest, isEar
     members: seen?.members,
   };
   // The names in the certificates depend on the hosts' addresses, and the trusted CAs on the source of the certificates.
-  const lacking = seen ? await lacks(seen, request, compare(adoption).spec, found, isEarly) : [];
-  const { problems, accepted } = compare(
+  const lacking = seen ? await lacks(seen, request, compare(adoption).spec, isEarly) : [];
+  const { problems, accepted, unused } = compare(
     adoption,
     lacking.flatMap(({ edits }) => edits ?? []),
   );
+  if (request.program && unused.length > 0 && problems.length > 0)
+    ports.report.warn?.(`${keyName("acceptChanges")} names no change that the preview has found: ${unused.join(", ")}`);
   refuseWithBlock(ports, request, [...serviceProblems(spec, found), ...occupied, ...problems, ...lacking]);
   const pods = await asked.pods();
   const expired = pods.filter(({ stranded }) => stranded === "expired");
@@ -92,14 +94,12 @@ async function lacks(
   seen: Observation<HostsPorts>,
   request: HostsRequest,
   pasted: EtcdSpec,
-  found: FoundHost[],
   isEarly: boolean,
 ): Promise<AdoptionProblem[]> {
   const cluster = new Cluster(seen.cluster.ports, request.spec);
-  const required = found.flatMap(({ etcd }) => (etcd ? requiredNames(etcd) : []));
   const [source, user] = await Promise.all([
     // Certificates that the program supplies cannot be checked before they exist.
-    isEarly && !request.ownServer ? [] : sourceProblems(cluster, request, { pasted, required }, seen.pods),
+    isEarly && !request.ownServer ? [] : sourceProblems(cluster, request, pasted, seen.pods),
     userProblems(seen, request, pasted),
   ]);
   return [...source, ...user];

@@ -1,3 +1,4 @@
+import { posix } from "node:path";
 import type { HostsSpec } from "../../../config";
 import {
   backupUnits,
@@ -205,9 +206,19 @@ function beforeWriting(hosts: HostsSpec): string[] {
  */
 function ensureFolder({ dataDir, configDir }: HostsSpec, folder: HostFolder): string[] {
   const path = quote(folder.path);
-  if (folder.path === dataDir) return [`if [ ! -d ${path} ]; then`, ...makeFolder(folder), "fi"];
+  if (folder.path === dataDir) return [`if [ ! -d ${path} ]; then`, makeParents(dataDir), ...makeFolder(folder), "fi"];
   if (folder.path !== configDir) return makeFolder(folder);
-  return [`case $(stat -c %a ${path} 2>/dev/null) in *[1357]) ;; *)`, ...makeFolder(folder), ";; esac"];
+  return [
+    `case $(stat -c %a ${path} 2>/dev/null) in *[1357]) ;; *)`,
+    makeParents(configDir),
+    ...makeFolder(folder),
+    ";; esac",
+  ];
+}
+
+/** With the script's umask, etcd's user could not enter them. */
+function makeParents(path: string): string {
+  return `(umask 022; mkdir -p ${quote(posix.dirname(path))})`;
 }
 
 /** Shell function that tests whether this program wrote the unit file. */
@@ -306,6 +317,7 @@ export function exchangeScript(folder: string, file: HostFile, expected: string)
   const path = quote(file.path);
   return shellScript([
     ...PUT,
+    makeParents(folder),
     `mkdir -p -m 0755 ${quote(folder)}`,
     `exec 9>${quote(`${folder}/lock`)}`,
     "flock 9",

@@ -185,7 +185,7 @@ export function unitCheckScript(hosts: HostsSpec, trial: Trial): string {
 export function readFaults({ user, service }: HostsSpec, output: string): RuleAndFix[] {
   const limits = `and that no drop-in hides it (\`systemctl cat ${service}\`)`;
   const access = (path: string): string =>
-    `Make sure that ${user} has access to it (\`namei -l ${quote(path)}\`), ${limits}`;
+    `Make sure that it exists, that ${user} has access to it (\`namei -l ${quote(path)}\`), ${limits}`;
   const journal = (name: string): string =>
     `\`journalctl -u ${name}\` has the reason. Correct the program, or the drop-ins (\`systemctl cat ${service}\`)`;
   const texts: Record<string, (subject: string) => [rule: string, fix: string]> = {

@@ -12,7 +12,7 @@ test.each([
   ["not from a log that ends between two fields", CHECKSUM + IDS.slice(0, 32), undefined],
   ["not from a log of zeros", "00".repeat(64), undefined],
 ])("the ID of the cluster is read %s", async (_, head, clusterId) => {
-  const state = async () => ({ logHead: Buffer.from(head, "hex"), kept: "", place: {} });
+  const state = async () => ({ logHead: Buffer.from(head, "hex"), kept: "", place: {}, mounts: [] });
   const host = { name: "a", state, hasLogElsewhere: async () => false };
   expect(await readFacts(host as unknown as Host)).toMatchObject({ hasData: true, clusterId });
 });

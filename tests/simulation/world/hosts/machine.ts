@@ -28,6 +28,7 @@ export const CHANGING = [
   "write",
   "writeLeaf",
   "activate",
+  "putBack",
   "prune",
   "remove",
   "uninstall",
@@ -53,6 +54,8 @@ export class Machine {
   private started = "";
   /** The service file as somebody has edited it last. */
   private edited: string | undefined;
+  /** The service file before the last restart, until the member has served on the new one. */
+  private previous: string | undefined;
   /** Nobody can log in before. */
   awayUntil = 0;
   /** No file can be written before. */
@@ -95,6 +98,7 @@ export class Machine {
     writeLeaf: (hosts: HostsSpec, name: string, leaf: SecretMaterial) => this.write(leafFiles(hosts, name, leaf)),
     activate: (_hosts: unknown, expected: string) => this.activate(expected),
     unitCheck: () => "",
+    putBack: () => this.putBack(),
     readFolder: (path: string) => this.folder(path),
     prune: (path: string, keep: string[]) =>
       this.remove(Object.keys(this.folder(path)).flatMap((name) => (keep.includes(name) ? [] : `${path}/${name}`))),
@@ -112,7 +116,23 @@ export class Machine {
     exchange: (_folder: string, file: HostFile, expected: string) => this.exchange(file, expected),
   };
 
+  /** As the drop-in does it when the member reports that it serves. */
+  noteServing(): void {
+    if (this.pod?.ready && this.pod.phase === "running" && this.started === this.read(this.layout.unit))
+      this.previous = undefined;
+  }
+
+  private putBack(): void {
+    this.noteServing();
+    if (this.previous === undefined) return;
+    this.write([{ path: this.layout.unit, content: this.previous } as HostFile]);
+    this.previous = undefined;
+    if (this.pod!.ready) this.evicting(this.name);
+    this.world.restart(this.pod!);
+  }
+
   private retire(): void {
+    this.previous = undefined;
     this.files.delete(this.layout.unit);
     this.world.uninstall(this);
   }
@@ -136,6 +156,7 @@ export class Machine {
 
   private inspect(): Record<string, string> {
     const { pod, layout } = this;
+    this.noteServing();
     const states = { running: "active", waiting: "activating", terminating: "deactivating" };
     const service = {
       ActiveState: pod ? states[pod.phase] : "inactive",
@@ -149,6 +170,7 @@ export class Machine {
       process: process.join("\n"),
       unit: this.read(layout.unit),
       next: this.read(layout.nextUnit),
+      previous: [undefined, this.read(layout.unit)].includes(this.previous) ? "" : "kept",
       record: this.read(layout.record),
       bootstrap: this.read(layout.bootstrap),
       lease: this.read(`${layout.state}/lease.json`),
@@ -196,7 +218,9 @@ export class Machine {
     const now = unit === undefined ? "absent" : hash === hashOf(next) && unit !== next ? EDITED : hash;
     if (now !== expected) return "gone";
     if (next === "") throw new Failure("other", `${this.name}: cannot open ${layout.nextUnit}: No such file`);
+    const served = pod?.ready && pod.phase === "running";
     this.write([{ path: layout.unit, content: next } as HostFile]);
+    if (served) this.previous = unit;
     if (pod) {
       this.evicting(this.name);
       this.world.restart(pod);

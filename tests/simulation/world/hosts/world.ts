@@ -112,6 +112,7 @@ export class HostsWorld extends World {
   /** etcd ends by itself, and systemd starts it again. */
   crash(pod: Pod): void {
     if (pod.phase !== "running") return;
+    this.machines[pod.ordinal]!.noteServing();
     this.stop(pod);
     pod.phase = "waiting";
     this.startLater(pod, RESTART_MS);
@@ -121,6 +122,7 @@ export class HostsWorld extends World {
   reboot(machine: Machine, offMs: number): void {
     machine.awayUntil = this.now() + offMs;
     machine.data.trial = undefined;
+    machine.noteServing();
     const { pod } = machine;
     if (!pod) return;
     this.stop(pod);

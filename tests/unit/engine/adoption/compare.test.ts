@@ -159,7 +159,7 @@ test.each<[string, Setup, object?]>([
   const first = one(setup, { ...TLS, ...program });
   expect(first.texts).toEqual([expect.stringContaining(`add "${name}" to acceptChanges`)]);
   expect(first.edits).toEqual([]);
-  expect(first.pasted({ acceptChanges: ["other"] }).texts).toEqual(first.texts);
+  expect(first.pasted({ acceptChanges: ["other"] })).toMatchObject({ texts: first.texts, unused: ["other"] });
   expect(first.pasted({ acceptChanges: [name] })).toMatchObject({ texts: [], accepted: [expect.any(String)] });
 });
 
@@ -245,7 +245,26 @@ describe("the CAs", () => {
       flags: usualFlags(i, "https"),
     }));
     const { edits, texts } = preview(members, TLS, withKey(own.ca));
-    expect([edits, texts]).toEqual([[], [expect.stringContaining("node1: not trusted, node2: trusted")]]);
+    expect(edits).toEqual([]);
+    expect(texts).toEqual(
+      ["node1: not trusted, node2: trusted", "node0 would admit", "node1 would admit"].map((text) =>
+        expect.stringContaining(text),
+      ),
+    );
+  });
+
+  test("of the peers need a name even if the update drops them, and a flag that admits peers by name stays", () => {
+    const flags = { "peer-trusted-ca-file": "/pki/peers.pem", "peer-cert-allowed-cn": "peer" };
+    const { next, texts } = preview(
+      [trusting(own.ca, { "/pki/peers.pem": peers.ca }, flags)],
+      TLS,
+      withKey(own.ca),
+    ).pasted();
+    expect([next.tls, next.extraArgs]).toEqual([
+      { certificates: [{ alias: "peer", commonName: "peer" }] },
+      { "peer-cert-allowed-cn": "peer" },
+    ]);
+    expect(texts).toEqual([expect.stringContaining("CN=peers")]);
   });
 
   test("of the peers reach the client port only by name, and those of the clients never reach the peer port", () => {

@@ -71,7 +71,7 @@ describeWithHosts("three hosts with an etcd that was set up by hand; a small sup
     await expect(careful.plan(careful.request({ tls: {} }, [next], { server }))).rejects.toThrow(
       /etcd-0 has a service of this name that was not created by this program: .*\. To adopt the etcd that it runs, set adopt/,
     );
-    await expect(cluster.plan(cluster.request({}))).rejects.toThrow("etcd:tls: is required, because etcd-0 uses TLS");
+    await expect(cluster.plan(cluster.request({}))).rejects.toThrow("etcd:tls: every member uses TLS. Set tls");
   });
 
   test("the preview says what stays and what changes, and changes nothing", async () => {
@@ -80,9 +80,7 @@ describeWithHosts("three hosts with an etcd that was set up by hand; a small sup
     expect(plan.filter((step) => /restart/.test(step))).toHaveLength(6);
     expect(plan.indexOf("trust bundle: add CN=new-ca")).toBe(0);
     expect(notes).toContainEqual(expect.stringMatching(/^adopts etcd-0, etcd-1, etcd-2: the data, .* stay/));
-    expect(notes).toContain(
-      "etcd-0, etcd-1, etcd-2: --cert-file: /etc/etcd/kubernetes.pem => /etc/etcd/tls/server/tls.crt",
-    );
+    expect(notes).toContain("etcd-0, etcd-1, etcd-2: etcd runs as etcd instead of root");
     expect(cluster.hosts.map(stateOf)).toEqual(found);
     expect(cluster.hosts[0]!.inside("ls /etc/etcd")).toBe("ca.pem\nkubernetes-key.pem\nkubernetes.pem\n");
   });

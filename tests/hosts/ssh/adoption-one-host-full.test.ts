@@ -49,7 +49,7 @@ describeSideBySide("one host with an etcd that was set up by hand; a small super
       );
       host.inside("systemctl stop etcd.service");
       await expect(cluster.plan(cluster.request({}))).rejects.toThrow(
-        "etcd:adopt = true: etcd-0 runs no etcd as the service etcd. Start it, or set service to the name of its unit",
+        "etcd:adopt = true: etcd-0 runs no etcd as the service etcd. Start it",
       );
     },
   },

@@ -14,11 +14,11 @@ const DROP_INS = {
   [`${UNIT}.d/limits.conf`]: "[Service]\nLimitNPROC=5000\n",
 };
 
-/** The units, the process, and the owners and modes of the data. */
+/** The units, the process, and the owners and modes of the data. etcd may write its first snapshot, with another mode. */
 function installation(machine: Machine): string {
   return machine.inside(`cd /etc/systemd/system; find etcd* */etcd.service -printf '%p %u %m %l\\n' | sort; cat etcd.service etcd.service.d/*
     pid=$(systemctl show etcd --value -p MainPID); stat -c %U /proc/$pid; tr '\\0' ' ' </proc/$pid/cmdline
-    find /var/lib/etcd -printf '%y %u:%g %m\\n' | sort -u`);
+    find /var/lib/etcd -printf '%y %u:%g\\n' ! -name '*.snap' -printf '%y %m\\n' | sort -u`);
 }
 
 describeWithMachines("a member that cannot start on its new unit", () => {

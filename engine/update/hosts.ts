@@ -171,7 +171,9 @@ export async function previewHosts(
   if (!isEarly && presence.start === "continue") planner.add({ warnings: await keptOldCa(cluster, request) });
   const work = { cluster, request: held.request, presence, isEarly };
   const preview = await previewOf(planner, () => hostsSequence(planner, work));
-  if (planner.parts.some(({ steps }) => steps?.some(startsMember))) refuse(await unitProblems(cluster));
+  const steps = planner.parts.flatMap((part) => part.steps ?? []);
+  // A member that is down comes back first. The trial before its next restart then refuses the unit.
+  if (steps.some(startsMember) && !steps.some(({ kind }) => kind === "put-back")) refuse(await unitProblems(cluster));
   const handed = { leaves: isEarly ? undefined : held.request.leaves, ownServer: request.ownServer };
   const lockouts = presence.start === "continue" && (await findLockouts(planner, givenTrust(request), handed));
   return { ...withLockouts(preview, lockouts || {}), discards: presence.discards };

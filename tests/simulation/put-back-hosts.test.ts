@@ -28,3 +28,22 @@ describe.each([1, 3])("with %i members, a unit that cannot start", (replicas) =>
     expect(new Set(left)).toEqual(new Set(["put-back"]));
   });
 });
+
+test("a unit that fails its trial restarts nobody, but does not keep a member down", async () => {
+  const scenario = new HostsScenario(1, []);
+  await scenario.until({});
+  const [machine] = scenario.world.machines;
+  machine.unitFault = "binary /usr/local/bin/etcd";
+  await expect(scenario.preview(BROKEN)).rejects.toThrow("could not run /usr/local/bin/etcd");
+
+  machine.unitFault = "";
+  for (let change = 0; serving(scenario) === 1; change++) {
+    scenario.disturb([{ kind: "kill-before", change, call: 0, choice: 0 }]);
+    await scenario.attempts(BROKEN, 1);
+    scenario.world.timeline.advance(30_000);
+  }
+  scenario.disturb([]);
+  machine.unitFault = "binary /usr/local/bin/etcd";
+  expect(await scenario.attempts(BROKEN, 1)).toEqual([expect.stringContaining("db-0 was not restarted")]);
+  expect(serving(scenario)).toBe(1);
+});

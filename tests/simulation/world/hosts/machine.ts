@@ -56,6 +56,8 @@ export class Machine {
   private edited: string | undefined;
   /** The service file before the last restart, until the member has served on the new one. */
   private previous: string | undefined;
+  /** What the trial of a unit prints. */
+  unitFault = "";
   /** Nobody can log in before. */
   awayUntil = 0;
   /** No file can be written before. */
@@ -97,7 +99,7 @@ export class Machine {
     write: (_hosts: unknown, files: HostFile[]) => this.write(files),
     writeLeaf: (hosts: HostsSpec, name: string, leaf: SecretMaterial) => this.write(leafFiles(hosts, name, leaf)),
     activate: (_hosts: unknown, expected: string) => this.activate(expected),
-    unitCheck: () => "",
+    unitCheck: () => this.unitFault,
     putBack: () => this.putBack(),
     readFolder: (path: string) => this.folder(path),
     prune: (path: string, keep: string[]) =>

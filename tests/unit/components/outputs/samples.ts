@@ -63,6 +63,7 @@ export const HOSTS = [
     ...(tls && { tls: { ca: {}, ...tls, issuerRef: undefined } }),
   })),
   { hosts: [{ ...host, listenAddress: "0.0.0.0", gone: false, ssh: { ...ssh, host: "a.example.org", hostKey } }] },
+  { hosts: [{ ...host, clientAddress: "192.168.0.1", clientListenAddresses: ["0.0.0.0"] }], acceptChanges: ["TZ"] },
   { ssh, binary: { path: "/opt/etcd" }, dataDir: "/data", configDir: "/config", service: "store", user: "store" },
   { binary: { file: "./etcd", sha256: "a".repeat(64) }, adopt: true, protect: true, discardData: "x", rollCall: true },
   {

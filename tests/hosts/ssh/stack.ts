@@ -147,13 +147,14 @@ export class HostsStack {
     return `${this.args.tls ? "https" : "http"}://${this.hosts[ordinal].address}:${port}`;
   }
 
-  /** Every member serves this value, and a preview is quiet. */
+  /** Every member serves this value, and a preview names nothing but the certificates' expiry. */
   async expectWhole(value = "precious") {
     for (const ordinal of this.listed)
       expect(this.etcdctl(ordinal, "get", "key", "--print-value-only").trim()).toBe(value);
     expect(this.etcdctl(this.listed[0], "member", "list").match(/, false$/gm)).toHaveLength(this.listed.length);
     expect((await this.preview()).hasChanges).toBe(false);
-    expect(this.printed).toBe("");
+    const expiry = /^the members' certificates stay trusted until \S+ without an update$/;
+    expect(this.printed).toMatch(this.args.tls ? expiry : /^$/);
   }
 
   hasData(ordinal) {

@@ -129,7 +129,7 @@ describeWithHosts("three hosts with real sshd and etcd; a small supervisor inste
       });
     const tls = { peer: { membersOnly: true }, client: { allowedNames: [] } };
     const nameless = cluster.request({ tls }, [old], { server, client: stranger });
-    await expect(cluster.plan(nameless)).rejects.toThrow(/certificates.client: has none of the names/);
+    await expect(cluster.plan(nameless)).rejects.toThrow(/certificates.client: the certificate has none of/);
     const writer = new Writer(ADDRESSES, [overTls(old, server)], "names/").start();
     await cluster.up(cluster.request({ tls: { peer: tls.peer } }, [old], { server }));
     expect([await opens(2379), await opens(2380)]).toEqual([true, false]);

@@ -27,27 +27,29 @@ export class ClusterArgs {
   /** The spec for the providers. A preview assumes that unknown values which do not affect the members are unchanged. */
   readonly spec: pulumi.Input<EtcdSpec>;
   /** If a preview has assumed such values: the spec with `NOT_KNOWN` in place of each one. */
-  readonly sketch: pulumi.Output<EtcdSpec | undefined> | undefined;
+  readonly withUnknownsMarked: pulumi.Output<EtcdSpec | undefined> | undefined;
 
   private constructor(
     /**
      * The spec as a plain value, with placeholders for Outputs. The fields that decide which resources exist always
      * have their real values.
      */
-    readonly shape: EtcdSpec,
-    private readonly real: pulumi.Input<EtcdSpec>,
+    readonly withPlaceholders: EtcdSpec,
+    private readonly resolved: pulumi.Input<EtcdSpec>,
     readonly protect: boolean,
     readonly adopt: string | undefined,
     /** Whether the program itself may create prerequisites of the cluster. See `ReadArgs`. */
     readonly awaits: true | undefined,
     /** The known part of the spec. Only set in a preview whose arguments contain Outputs. */
-    private readonly partial: pulumi.Output<PartialSpec | undefined> | undefined,
+    private readonly knownPart: pulumi.Output<PartialSpec | undefined> | undefined,
     private readonly last: () => Promise<LastSpec>,
   ) {
     const planned = async (found: PartialSpec | undefined): Promise<pulumi.Input<EtcdSpec>> =>
-      found?.other ? withLastValues(found.spec, found.other.spec, await last()) : real;
-    this.spec = partial ? (partial.apply((found) => pulumi.output(planned(found))) as pulumi.Output<EtcdSpec>) : real;
-    this.sketch = partial?.apply((found) => found?.other && commonPart(found.spec, found.other.spec));
+      found?.other ? withLastValues(found.spec, found.other.spec, await last()) : resolved;
+    this.spec = knownPart
+      ? (knownPart.apply((found) => pulumi.output(planned(found))) as pulumi.Output<EtcdSpec>)
+      : resolved;
+    this.withUnknownsMarked = knownPart?.apply((found) => found?.other && commonPart(found.spec, found.other.spec));
   }
 
   /** Validates the arguments with `readArgs`. `component` and `opts` are its name and options; `last` reads the state. */
@@ -62,40 +64,48 @@ export class ClusterArgs {
     // If the namespace comes from another resource, that resource creates it.
     const whole = isDeferred(args.namespace) ? { createNamespace: false, ...current } : current;
     const reader = { component, parse: parseSpec, decidingOnly, secretRule: secretValueRule(), warn };
-    const { shape, real, awaits } = readArgs(whole, opts, reader);
-    const spec = mapInput(real, (parsed) => parsed.spec);
+    const { withPlaceholders, resolved, awaits } = readArgs(whole, opts, reader);
+    const spec = mapInput(resolved, (parsed) => parsed.spec);
     const assume = async (found: Args): Promise<Args> => withFixedValues(found, await last(), warn);
-    const partial =
-      isDeferred(real) && pulumi.runtime.isDryRun() ? partialSpecOf(whole, decidingOnly(whole), assume) : undefined;
-    return new ClusterArgs(shape.spec, spec, shape.protect, shape.adopt, awaits, partial, last);
+    const knownPart =
+      isDeferred(resolved) && pulumi.runtime.isDryRun() ? partialSpecOf(whole, decidingOnly(whole), assume) : undefined;
+    return new ClusterArgs(
+      withPlaceholders.spec,
+      spec,
+      withPlaceholders.protect,
+      withPlaceholders.adopt,
+      awaits,
+      knownPart,
+      last,
+    );
   }
 
   /** Returns a copy with a changed spec, which must declare the same resources. */
   withSpec(args: object, change: (args: object, spec: pulumi.Input<EtcdSpec>) => pulumi.Output<EtcdSpec>): ClusterArgs {
     const changed = (variant: Variant): object => ({ ...variant, spec: change(variant.args, variant.spec) });
-    const partial = this.partial?.apply((found): unknown =>
+    const knownPart = this.knownPart?.apply((found): unknown =>
       found?.lacks.length === 0
         ? pulumi.output({ ...changed(found), other: found.other && changed(found.other) })
         : found,
-    ) as typeof this.partial;
+    ) as typeof this.knownPart;
     return new ClusterArgs(
-      this.shape,
-      change(args, this.real),
+      this.withPlaceholders,
+      change(args, this.resolved),
       this.protect,
       this.adopt,
       this.awaits,
-      partial,
+      knownPart,
       this.last,
     );
   }
 
   /** Renders an object. Its fields are Outputs if the spec is one. */
   object(render: (spec: EtcdSpec) => KubeObject, guard: Guard = (object) => object): KubeObject {
-    const outline = render(this.shape);
-    if (!isDeferred(this.real)) return guard(outline, this.shape);
+    const outline = render(this.withPlaceholders);
+    if (!isDeferred(this.resolved)) return guard(outline, this.withPlaceholders);
     const { apiVersion, kind, ...fields } = outline;
-    const real = this.withPreviewFallback(
-      mapInput(this.real, (spec) => guard(render(spec), spec)),
+    const resolved = this.withPreviewFallback(
+      mapInput(this.resolved, (spec) => guard(render(spec), spec)),
       ({ spec, other, lacks }) => {
         if (!other) return this.withUnknowns(lacks.length > 0 ? withUnknownFields(render(spec)) : render(spec));
         return mapInput(this.spec, (planned) =>
@@ -104,38 +114,41 @@ export class ClusterArgs {
       },
     ) as pulumi.Output<KubeObject>;
     // Avoid `mapInput`: it unwraps nested Outputs, so one unknown value would make the whole object unknown.
-    const opened = Object.keys(fields).map((key) => [key, real.apply((object) => object[key])]);
+    const opened = Object.keys(fields).map((key) => [key, resolved.apply((object) => object[key])]);
     return { apiVersion, kind, ...Object.fromEntries(opened) } as KubeObject;
   }
 
   /** Derives a value from the spec. */
   from<T>(map: (spec: EtcdSpec) => T): pulumi.Input<T> {
-    const real = mapInput(this.real, map);
-    return this.withPreviewFallback(real, ({ spec, other, lacks }) => {
-      if (lacks.some((key) => IN_NAMES.includes(key))) return real;
+    const resolved = mapInput(this.resolved, map);
+    return this.withPreviewFallback(resolved, ({ spec, other, lacks }) => {
+      if (lacks.some((key) => IN_NAMES.includes(key))) return resolved;
       return this.withUnknowns(other ? commonPart(map(spec), map(other.spec)) : map(spec));
     });
   }
 
   /** Like `from`, for the cluster's URLs, which also depend on `service` and `settings`. */
   urls(of: (spec: EtcdSpec) => string[]): pulumi.Input<string[]> {
-    const real = mapInput(this.real, of);
-    return this.withPreviewFallback(real, ({ lacks }) =>
-      lacks.includes("service") || lacks.includes("settings") ? real : this.from(of),
+    const resolved = mapInput(this.resolved, of);
+    return this.withPreviewFallback(resolved, ({ lacks }) =>
+      lacks.includes("service") || lacks.includes("settings") ? resolved : this.from(of),
     );
   }
 
   /** Known in a preview even if everything else is unknown, unless the cluster is new. */
   get namespace(): pulumi.Input<string> {
     return this.withPreviewFallback(
-      mapInput(this.real, ({ namespace }) => namespace),
+      mapInput(this.resolved, ({ namespace }) => namespace),
       ({ spec }) => spec.namespace,
     );
   }
 
-  /** Returns `real`, unless a preview knows only a part of the spec. Then the value is derived from that part. */
-  private withPreviewFallback<T>(real: pulumi.Input<T>, derive: (partial: PartialSpec) => unknown): pulumi.Input<T> {
-    return this.partial?.apply((partial) => (partial ? derive(partial) : real) as T) ?? real;
+  /** Returns `resolved`, unless a preview knows only a part of the spec. Then the value is derived from that part. */
+  private withPreviewFallback<T>(
+    resolved: pulumi.Input<T>,
+    derive: (knownPart: PartialSpec) => unknown,
+  ): pulumi.Input<T> {
+    return this.knownPart?.apply((knownPart) => (knownPart ? derive(knownPart) : resolved) as T) ?? resolved;
   }
 
   /** Turns `NOT_KNOWN` into an unknown Output. */
@@ -143,7 +156,7 @@ export class ClusterArgs {
     return filledIn(
       value,
       NOT_KNOWN,
-      pulumi.output(this.real).apply(() => ""),
+      pulumi.output(this.resolved).apply(() => ""),
     );
   }
 }

@@ -24,9 +24,9 @@ export interface Reader<T> {
 /** The validated arguments of a component. */
 export interface ReadArgs<T> {
   /** A plain value with placeholders for Outputs. Keys that decide which resources exist have their real values. */
-  shape: T;
+  withPlaceholders: T;
   /** The actual values. An Output if any argument is an Output. */
-  real: pulumi.Input<T>;
+  resolved: pulumi.Input<T>;
   /**
    * True if the program itself may create the cluster's prerequisites, such as its issuer or hosts, so that a preview
    * may not find them yet. That is the case if an argument is an Output or the component has `dependsOn`.
@@ -52,16 +52,16 @@ export function readArgs<T extends Pick<ParsedConfig, "warnings">>(
   const deferred = deferredValues(args);
   if (deferred.length === 0) {
     const parsed = read(args);
-    return { shape: parsed, real: parsed, awaits: hasDependencies(opts) || undefined };
+    return { withPlaceholders: parsed, resolved: parsed, awaits: hasDependencies(opts) || undefined };
   }
   refuseDeciding(component, deferred, decides);
-  const shape = readingArgsOf(component, () => parse(decidingOnly(args)));
+  const withPlaceholders = readingArgsOf(component, () => parse(decidingOnly(args)));
   const refuseAll = (problems: string[]) => readingArgsOf(component, () => refuse(problems));
   const problems = pulumi.all([secretProblems(deferred, secretRule), emptyProblems(deferred)]);
-  const real = pulumi
+  const resolved = pulumi
     .all([pulumi.output(args), problems.apply((all) => refuseAll(all.flat()))])
     .apply(([known]) => read(known as Args)) as pulumi.Output<T>;
-  return { shape, real, awaits: true };
+  return { withPlaceholders, resolved, awaits: true };
 }
 
 /** Keys whose value may be an Output, although their presence decides which resources exist. */

@@ -9,11 +9,11 @@ export function declareAuthentication(
   cluster: ClusterArgs,
   membership: Membership,
 ): pulumi.Resource[] {
-  if (!maintainsUsers(cluster.shape)) return [];
+  if (!maintainsUsers(cluster.withPlaceholders)) return [];
   return [
     new Authentication(
       name,
-      { spec: cluster.spec, sketch: cluster.sketch, awaits: cluster.awaits },
+      { spec: cluster.spec, sketch: cluster.withUnknownsMarked, awaits: cluster.awaits },
       { parent, connection, dependsOn: [membership] },
     ),
   ];

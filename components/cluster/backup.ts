@@ -6,7 +6,7 @@ import { withForceOnConflict } from "./force-on-conflict";
 
 /** Declares the PVC for snapshots, if configured. It outlives the cluster and the stack. */
 export function declareBackupClaim(name: string, cluster: ClusterArgs, opts: ObjectOptions): ComingObject[] {
-  return renderBackupClaim(cluster.shape).map((_, index) =>
+  return renderBackupClaim(cluster.withPlaceholders).map((_, index) =>
     declareObject(`${name}-backups`, cluster, (spec) => renderBackupClaim(spec)[index]!, {
       ...opts,
       retainOnDelete: true,
@@ -20,7 +20,7 @@ export function declareBackupClaim(name: string, cluster: ClusterArgs, opts: Obj
  */
 export function declareBackup(place: ChildContext, cluster: ClusterArgs, membership: Membership): ComingObject[] {
   const { name, parent, first } = place;
-  return renderBackup(cluster.shape).map((_, index) =>
+  return renderBackup(cluster.withPlaceholders).map((_, index) =>
     declareObject(
       name,
       cluster,

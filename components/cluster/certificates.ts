@@ -53,7 +53,7 @@ export function declareTls(
   owner: pulumi.Output<string>,
   prerequisites: Dependency[],
 ): DeclaredTls {
-  const { tls } = cluster.shape;
+  const { tls } = cluster.withPlaceholders;
   if (!tls) return { certificates: [] };
   const { name, parent, connection } = place;
   const issuer = declareOwnIssuer(place, cluster, prerequisites);
@@ -96,7 +96,7 @@ interface Declared {
 
 /** Declares cert-manager's Certificates. Each one depends on the CertificateSecret for its Secret. */
 function issued({ name, cluster, opts }: Declared, bundle: TrustBundle, place: ChildContext): Dependency[] {
-  const aliases = ownCertificates(cluster.shape.tls).map(({ alias }) => alias);
+  const aliases = ownCertificates(cluster.withPlaceholders.tls).map(({ alias }) => alias);
   const secrets = aliases.map((alias) => new CertificateSecret(`${name}-${alias}`, secretArgs(cluster, alias), opts));
   return aliases.map((alias, index) =>
     declareObject(
@@ -126,8 +126,8 @@ function ownLeaves({ name, cluster, opts }: Declared, own: OwnCa) {
 }
 
 function copies({ name, cluster, opts }: Declared) {
-  const { spec, awaits, shape } = cluster;
-  const aliases = (shape.tls?.certificates ?? []).map(({ alias }) => alias);
+  const { spec, awaits, withPlaceholders } = cluster;
+  const aliases = (withPlaceholders.tls?.certificates ?? []).map(({ alias }) => alias);
   const certificates = aliases.map(
     (alias) => new CopiedSecret(`${name}-${alias}`, { ...secretArgs(cluster, alias), spec, awaits, alias }, opts),
   );

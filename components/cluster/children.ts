@@ -105,12 +105,12 @@ export function declareChildren(
     {
       spec: cluster.spec,
       // Only in a preview that assumes some values of the spec: marks which values are not really known.
-      sketch: cluster.sketch,
+      sketch: cluster.withUnknownsMarked,
       owner,
       awaits,
       adopt,
       // The trust bundle as it will be at the end of the update.
-      settled: bundle?.settled,
+      settled: bundle?.finalCas,
       ca,
       caKey,
       leaves,
@@ -135,36 +135,43 @@ export function declareChildren(
 function declareIdentity(
   component: ObjectParent,
   { name, connection }: ChildContext,
-  cluster: ClusterArgs,
+  validated: ClusterArgs,
   further: Pick<IdentityArgs, "defaultVersion" | "replacesNamespace">,
 ): Identity {
-  const { shape, adopt, spec: coming } = cluster;
-  const place = cluster.from(({ name, namespace, workload }) => ({ name, namespace, workload }));
-  const args = { stack: stackName(), place, coming, createNamespace: shape.createNamespace, adopt, ...further };
-  const backupSize = shape.backup && cluster.from(newBackupSize);
+  const { withPlaceholders, adopt, spec: coming } = validated;
+  const place = validated.from(({ name, namespace, workload }) => ({ name, namespace, workload }));
+  const args = {
+    stack: stackName(),
+    place,
+    coming,
+    createNamespace: withPlaceholders.createNamespace,
+    adopt,
+    ...further,
+  };
+  const backupSize = withPlaceholders.backup && validated.from(newBackupSize);
   const found = { knownAs: adopt && findOwner(adopt), via: providerRef(component) };
   return new Identity(name, { ...args, ...found, backupSize }, { parent: component, connection });
 }
 
 /**
  * Declares the Namespace, Services, PodDisruptionBudget and, if configured, NetworkPolicies and the backup PVC.
- * `withDefaults` is `cluster` with the defaults that are stored in the state.
+ * `cluster` is `validated` with the defaults that are stored in the state.
  */
 function declareSupportingObjects(
   component: ObjectParent,
   place: ChildContext,
+  validated: ClusterArgs,
   cluster: ClusterArgs,
-  withDefaults: ClusterArgs,
   identity: Identity,
 ) {
   const { name } = place;
   const { existing } = identity;
   const late = unprotectIfMoved(identity);
-  const namespace = cluster.shape.createNamespace
+  const namespace = validated.withPlaceholders.createNamespace
     ? [
         kubernetesResource(
           name,
-          cluster.object(renderNamespace),
+          validated.object(renderNamespace),
           {
             parent: component,
             existing,
@@ -172,38 +179,38 @@ function declareSupportingObjects(
             dependsOn: [identity],
             // Deleting the namespace would delete the members' volumes.
             retainOnDelete: true,
-            ...protection(cluster.protect),
+            ...protection(validated.protect),
           },
-          renderNamespace(cluster.shape),
+          renderNamespace(validated.withPlaceholders),
         ),
       ]
     : [];
   // The other objects depend on this Service, so protecting it stops an update before any of them is replaced.
-  const headless = declareObject(`${name}-pods`, cluster, (spec) => renderServices(spec)[1]!, {
+  const headless = declareObject(`${name}-pods`, validated, (spec) => renderServices(spec)[1]!, {
     parent: component,
     existing,
     late,
     dependsOn: [identity, ...namespace],
-    ...protection(cluster.protect),
+    ...protection(validated.protect),
   });
   const opts = { parent: component, existing, dependsOn: [identity, ...namespace, headless] };
-  const services = [declareObject(name, cluster, (spec) => renderServices(spec)[0]!, opts), headless];
-  const memberServices = renderMemberServices(cluster.shape).map((_, ordinal) =>
-    declareObject(`${name}-${ordinal}`, cluster, (spec) => renderMemberServices(spec)[ordinal]!, opts),
+  const services = [declareObject(name, validated, (spec) => renderServices(spec)[0]!, opts), headless];
+  const memberServices = renderMemberServices(validated.withPlaceholders).map((_, ordinal) =>
+    declareObject(`${name}-${ordinal}`, validated, (spec) => renderMemberServices(spec)[ordinal]!, opts),
   );
-  const peerServices = renderPeerServices(cluster.shape).map((_, ordinal) =>
-    declareObject(`${name}-${ordinal}-peer`, cluster, (spec) => renderPeerServices(spec)[ordinal]!, opts),
+  const peerServices = renderPeerServices(validated.withPlaceholders).map((_, ordinal) =>
+    declareObject(`${name}-${ordinal}-peer`, validated, (spec) => renderPeerServices(spec)[ordinal]!, opts),
   );
-  const policies = renderNetworkPolicy(cluster.shape).map(({ metadata }, index) =>
+  const policies = renderNetworkPolicy(validated.withPlaceholders).map(({ metadata }, index) =>
     declareObject(
-      metadata.name.replace(cluster.shape.name, () => name),
-      cluster,
+      metadata.name.replace(validated.withPlaceholders.name, () => name),
+      validated,
       (spec) => renderNetworkPolicy(spec)[index]!,
       opts,
     ),
   );
-  const budget = declareObject(name, cluster, renderDisruptionBudget, opts);
-  const claims = declareBackupClaim(name, withDefaults, opts);
+  const budget = declareObject(name, validated, renderDisruptionBudget, opts);
+  const claims = declareBackupClaim(name, cluster, opts);
   return { namespace, services, objects: [...memberServices, ...peerServices, ...policies, budget, ...claims] };
 }
 
@@ -232,7 +239,7 @@ function declareWorkload(
   owner: pulumi.Output<string>,
   opts: pulumi.CustomResourceOptions,
 ): ComingObject {
-  const revision = cluster.shape.tls ? rollout.trustRevision : undefined;
+  const revision = cluster.withPlaceholders.tls ? rollout.trustRevision : undefined;
   const render = (spec: EtcdSpec) => {
     const rendered = (trustRevision: string | undefined, rolledOut?: RolloutSpec) =>
       renderWorkload(mountedSpec(spec, rolledOut), {
@@ -252,7 +259,7 @@ function declareWorkload(
       dependsOn: [rollout],
       hideDiffs: HIDDEN_IN_DIFFS,
       ignoreChanges: IGNORED_CHANGES,
-      late: unprotectIfReplaced(rollout, cluster.shape.workload.kind),
+      late: unprotectIfReplaced(rollout, cluster.withPlaceholders.workload.kind),
       ...opts,
       ...protection(cluster.protect),
     },

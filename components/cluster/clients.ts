@@ -75,7 +75,7 @@ export class Clients {
 
   private declareFiles(application: string): EtcdClientFiles {
     const { name, parent, connection } = this.place;
-    readingArgsOf(name, () => assertCertificate(this.cluster.shape, application));
+    readingArgsOf(name, () => assertCertificate(this.cluster.withPlaceholders, application));
     const alias = applicationAlias(application);
     const opts = { parent, connection, dependsOn: this.ready };
     const { certificate, key } = new ClientFiles(`${name}-${alias}`, { spec: this.cluster.spec, alias }, opts);

@@ -121,7 +121,6 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     // The arguments without their dependencies, which the children get as `dependsOn` instead.
     const detached = takeArguments(this, args);
     const { protect, ...others } = detached;
-    // `validated.shape` is the spec as a plain value, with placeholders for Outputs.
     const validated = ClusterArgs.read(
       name,
       { ...others, protect: protectOf(this, protect) },
@@ -129,7 +128,9 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
       (problem) => pulumi.log.warn(warningText(problem), this),
       () => lastSpecOf(this),
     );
-    mapInput(validated.namespace, (namespace) => declareOnce({ ...validated.shape, namespace }, providerOf(this)));
+    mapInput(validated.namespace, (namespace) =>
+      declareOnce({ ...validated.withPlaceholders, namespace }, providerOf(this)),
+    );
     const { cluster, place, namespace, services, rollout, workload, membership, ready } = declareChildren(
       this,
       name,
@@ -140,13 +141,13 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     this.namespace = pulumi
       .output(originsOf(args.namespace))
       .apply((origins) => dependingOn(validated.namespace, [...origins, ...namespace]));
-    this.serviceName = dependingOn(validated.shape.name, services);
-    this.workloadName = dependingOn(validated.shape.name, [workload]);
-    const { tls, backup } = cluster.shape;
+    this.serviceName = dependingOn(validated.withPlaceholders.name, services);
+    this.workloadName = dependingOn(validated.withPlaceholders.name, [workload]);
+    const { tls, backup } = cluster.withPlaceholders;
     const forClients = <T>(value: pulumi.Input<T>): pulumi.Output<T> => dependingOn(value, ready);
     // If `--target` or `--exclude` skips the cluster, `applied` gives clients the values of the last update.
     const applied = asApplied(this, rollout);
-    const bundleName = ifConfigured(tls, forClients(trustBundleName(validated.shape)));
+    const bundleName = ifConfigured(tls, forClients(trustBundleName(validated.withPlaceholders)));
     this.trustBundleName = applied(bundleName, (spec) => spec.tls && trustBundleName(spec)) as TlsOutput<Given>;
     this.endpoints = forClients(applied(validated.urls(endpointsOf), endpointsOf));
     this.httpEndpoints = forClients(applied(validated.urls(httpEndpointsOf), httpEndpointsOf));

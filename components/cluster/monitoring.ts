@@ -17,7 +17,7 @@ export function declareMonitoring(
   membership: Membership,
 ): ComingObject[] {
   const end = membership.horizon.apply(secondsOf);
-  return renderMonitoring(cluster.shape).map((_, index) =>
+  return renderMonitoring(cluster.withPlaceholders).map((_, index) =>
     declareObject(
       name,
       cluster,

@@ -35,7 +35,7 @@ export async function declarePreviousSource(
   const { value: wanted } = await knownOf(pulumi.output(cluster.spec));
   const issuer = ownIssuerOf({ ...rolledOut, tls, commonMetadata: (wanted ?? rolledOut).commonMetadata });
   const resources = [...(issuer ? keepIssuer(issuer) : []), ...keepSharedIssuers(last.state, tls, rolledOut.namespace)];
-  const { ca: current, rotate } = cluster.shape.tls!;
+  const { ca: current, rotate } = cluster.withPlaceholders.tls!;
   const [ca] = casToKeep(tls.ca ? [tls.ca] : [], current);
   if (!ca) return { resources };
   const server = cluster.from((spec): LeafSpec => {

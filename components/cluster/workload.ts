@@ -78,7 +78,7 @@ export async function existingWorkload(
   rollout: Rollout,
   cluster: ClusterArgs,
 ): Promise<ExistingObjects> {
-  const { name, workload } = cluster.shape;
+  const { name, workload } = cluster.withPlaceholders;
   const key = objectKey({ kind: workload.kind, metadata: { name } });
   const [{ [key]: found }, { created, deleted } = {}] = await Promise.all([before, rollout.workloadChange]);
   if (found && found.uid !== deleted) return { [key]: found };

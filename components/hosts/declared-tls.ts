@@ -61,11 +61,11 @@ interface Component {
 /** Keeps declaring the old generations of `tls.ca` during a paused rotation. Returns a server certificate from each. */
 export async function declarePreviousCas(
   { name, parent }: Component,
-  { shape: { own }, real }: ReadArgs<ParsedHosts>,
+  { withPlaceholders: { own }, resolved }: ReadArgs<ParsedHosts>,
   owner: pulumi.Output<string>,
 ): Promise<pulumi.Output<PemLeaf>[]> {
   const last = await readLastUpdate("HostRollout", { name, parent }, owner);
-  const server = mapInput(real, serverOfOwnCa);
+  const server = mapInput(resolved, serverOfOwnCa);
   return casToKeep(last ? casOfHosts(last) : [], own?.ca).map((ca) =>
     OwnCa.former(name, ca, { parent }, server, own?.rotate),
   );
@@ -75,21 +75,21 @@ export async function declarePreviousCas(
 export function declareTls(
   { name, parent }: Component,
   { certificates, ca, caKey }: GivenTls,
-  { shape, real }: ReadArgs<ParsedHosts>,
+  { withPlaceholders, resolved }: ReadArgs<ParsedHosts>,
   previous?: Promise<unknown>,
 ): DeclaredTls {
-  const { spec, own } = shape;
+  const { spec, own } = withPlaceholders;
   if (!spec.tls) return { leaves: pulumi.secret<HandedLeaves>({}), issued: [] };
   if (!own) return { leaves: asSecret(handedLeaves(name, certificates)), ca: handedCa(name, ca), issued: [] };
   const leafOf = (alias: LeafAlias): pulumi.Input<LeafSpec> =>
-    mapInput(real, (hosts) => certificateOf(hosts.own, alias)!);
+    mapInput(resolved, (hosts) => certificateOf(hosts.own, alias)!);
   // Do not let a CA that `tls.pauseCAChange` rejects replace the current one.
   const opts = { parent, dependsOn: previous?.then(() => []) };
   const made = own.ca && new OwnCa(name, own, own.ca, opts, leafOf);
   keepProtectedCas(name, parent, own, opts);
   const issued = made?.leaves ?? signWithGivenCa(name, own, { ca, caKey: caKey! }, opts, leafOf);
   const ofMembers = issued.filter(({ alias }) => applicationOf(alias) === undefined);
-  const trusted = mapInput(real, (hosts) => hosts.own?.trustedCAs ?? []);
+  const trusted = mapInput(resolved, (hosts) => hosts.own?.trustedCAs ?? []);
   return {
     ca: bundle(made?.certificate ?? handedCa(name, ca)!, trusted),
     leaves: asSecret(Object.fromEntries(ofMembers.map(({ alias, certificate, key }) => [alias, { certificate, key }]))),

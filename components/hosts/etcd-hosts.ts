@@ -87,24 +87,26 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     const hosts = readHosts(name, keys, { certificates, caKey }, opts, (problem) =>
       pulumi.log.warn(warningText(problem), this),
     );
-    const spec = mapInput(hosts.real, (real) => real.spec);
-    const access = mapInput(hosts.real, (real) => real.access);
+    const spec = mapInput(hosts.resolved, (resolved) => resolved.spec);
+    const access = mapInput(hosts.resolved, (resolved) => resolved.access);
     const knownAs = keys.adopt ? pulumi.output(keys.adopt).apply((id) => findOwner(String(id))) : undefined;
     const identity = new Identity(name, { stack: stackName(), knownAs }, { parent: this });
     const { owner } = identity;
     const component = { name, parent: this };
-    const previous = hosts.shape.spec.tls?.pauseCAChange ? declarePreviousCas(component, hosts, owner) : undefined;
+    const previous = hosts.withPlaceholders.spec.tls?.pauseCAChange
+      ? declarePreviousCas(component, hosts, owner)
+      : undefined;
     const { ca, leaves, issued } = declareTls(component, args, hosts, previous);
     const formerLeaves = previous && pulumi.secret(previous);
-    const ownServer = hosts.shape.own && mapInput(hosts.real, serverOfOwnCa);
-    const { protect } = hosts.shape.access;
+    const ownServer = hosts.withPlaceholders.own && mapInput(hosts.resolved, serverOfOwnCa);
+    const { protect } = hosts.withPlaceholders.access;
     const argument = keys.protect == null ? undefined : Boolean(protect);
     const protection = (protectOf(this, argument) ?? protect) && { protect: true };
     const machines = findMachines(args.hosts, opts?.dependsOn);
     const adopting = {
       program: keys,
       hasCaKey: caKey != null,
-      ownClientName: mapInput(hosts.real, ({ own }) => certificateOf(own, "client")?.commonName),
+      ownClientName: mapInput(hosts.resolved, ({ own }) => certificateOf(own, "client")?.commonName),
     };
     const rollout = new HostRollout(
       name,
@@ -116,13 +118,13 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
         leaves,
         formerLeaves,
         ownServer,
-        issuedWith: hosts.shape.own && (hosts.shape.own.ca ? "tls.ca" : "caKey"),
+        issuedWith: hosts.withPlaceholders.own && (hosts.withPlaceholders.own.ca ? "tls.ca" : "caKey"),
         rootPassword: handedPassword(name, rootPassword),
         adopting: keys.adopt ? mapInput(access, ({ adopt }) => (adopt === true ? adopting : undefined)) : undefined,
         ca,
         hasDefaultUser: keys.user == null || mapInput(keys.user, (user) => user == null),
         defaultVersion: offeredVersion(keys),
-        ...machineInputs(machines, hosts.shape.spec.replicas),
+        ...machineInputs(machines, hosts.withPlaceholders.spec.replicas),
       },
       {
         parent: this,
@@ -137,18 +139,18 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     );
     failIfOutageIsNear(rollout);
     this.endpoints = dependingOn(
-      mapInput(hosts.real, (real) => endpointsOf(real.spec)),
+      mapInput(hosts.resolved, (resolved) => endpointsOf(resolved.spec)),
       [rollout],
     );
     this.httpEndpoints = dependingOn(mapInput(spec, httpEndpointsOf), [rollout]);
-    const included = machines && requireHostRollout(rollout, hosts.real, machines);
+    const included = machines && requireHostRollout(rollout, hosts.resolved, machines);
     this.members = included ? pulumi.all([rollout.members, included]).apply(([members]) => members) : rollout.members;
     this.caBundle = (previous ? rollout.caBundle : pulumi.output(ca)) as TlsOutput<Given>;
     const { endpoints, httpEndpoints, caBundle } = this;
     clientSources.set(this, { name, leaves: issued, caBundle, rollout, endpoints, httpEndpoints });
     this.conditions = rollout.conditions;
     this.lastOperation = lastOperation(rollout);
-    const chosen = pulumi.output(mapInput(hosts.real, (real) => real.rollCall));
+    const chosen = pulumi.output(mapInput(hosts.resolved, (resolved) => resolved.rollCall));
     const rollCall = pulumi.all([chosen, identity.rollCall]).apply(([set, usual]) => set ?? usual ?? false);
     this.installScripts = scripts(spec, ca, leaves, owner, rollCall, identity.enablesFirst);
     // A stack without `rollCall` may come from an earlier release, and its user data must not change.

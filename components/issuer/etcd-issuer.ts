@@ -50,21 +50,21 @@ export class EtcdIssuer extends ObjectParent {
       warn: (problem) => pulumi.log.warn(warningText(problem), this),
     };
     const taken = takeArguments(this, { ...args });
-    const { shape, real, awaits } = readArgs(taken, opts, reader);
+    const { withPlaceholders, resolved, awaits } = readArgs(taken, opts, reader);
     const place = { name, parent: this, connection: connectionOf(this, name) };
     const facts = { path: "", stack: stackName(), awaits, via: providerRef(this) };
     const objects = declareIssuer(place, {
       ...facts,
-      shape: shape.spec,
-      namespace: namespaceOfIssuer(this, taken, reader, real),
+      withPlaceholders: withPlaceholders.spec,
+      namespace: namespaceOfIssuer(this, taken, reader, resolved),
       replacesNamespace: replacesNamespace(args.namespace),
-      from: (map) => mapInput(real, ({ spec }) => map(spec)),
+      from: (map) => mapInput(resolved, ({ spec }) => map(spec)),
     });
-    const keep = previousGenerationKeeper(() => place, shape.spec, facts, objects);
-    noteSharedIssuer({ name, resource: this, issuer: shape.spec, keep });
+    const keep = previousGenerationKeeper(() => place, withPlaceholders.spec, facts, objects);
+    noteSharedIssuer({ name, resource: this, issuer: withPlaceholders.spec, keep });
     keepProtectedGenerations(this, this, keep);
     void declareProtection(name, this, objects);
-    this.issuerRef = dependingOn(issuerRefOf(shape.spec), objects);
+    this.issuerRef = dependingOn(issuerRefOf(withPlaceholders.spec), objects);
     // With the `protect` option, the Protection child has the mark instead.
     this.registerOutputs({ issuerRef: this.issuerRef, ...(!hasProtectOption(this) && settledMark(this)) });
   }

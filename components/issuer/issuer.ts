@@ -13,7 +13,7 @@ import type { KeepIssuer } from "./shared";
 interface Settings
   extends Pick<IssuerSecretArgs, "path" | "stack" | "awaits" | "via" | "namespace" | "replacesNamespace"> {
   /** Has placeholders for Outputs, but the real names of all objects. */
-  shape: IssuerSpec;
+  withPlaceholders: IssuerSpec;
   from<T>(map: (issuer: IssuerSpec) => T): pulumi.Input<T>;
 }
 
@@ -24,17 +24,18 @@ interface Settings
  */
 export function declareIssuer(
   { name, parent, connection }: ChildContext,
-  { shape, from, namespace, ...facts }: Settings,
+  { withPlaceholders, from, namespace, ...facts }: Settings,
   dependsOn: Dependency[] = [],
   hasRoot = false,
 ): Dependency[] {
-  const title = `${name}-${shape.generation}`;
-  const secret = { namespace, secretName: issuerName(shape), certificateName: issuerName(shape) };
+  const title = `${name}-${withPlaceholders.generation}`;
+  const secret = { namespace, secretName: issuerName(withPlaceholders), certificateName: issuerName(withPlaceholders) };
   const issuer = from((each) => each);
-  const known = facts.stack === undefined ? {} : findPredecessor({ name, parent, connection }, shape, namespace);
+  const known =
+    facts.stack === undefined ? {} : findPredecessor({ name, parent, connection }, withPlaceholders, namespace);
   const key = new IssuerSecret(title, { ...secret, issuer, ...known, ...facts }, { parent, connection, dependsOn });
   const declared: Dependency[] = [key];
-  for (const [index, { metadata, ...outline }] of renderOwnedIssuer(shape, facts.stack).entries()) {
+  for (const [index, { metadata, ...outline }] of renderOwnedIssuer(withPlaceholders, facts.stack).entries()) {
     const [labels, annotations] = METADATA_FIELDS.map((field) =>
       from((each) => renderOwnedIssuer(each, facts.stack)[index]!.metadata[field]),
     );
@@ -54,17 +55,17 @@ export function declareIssuer(
 export function previousGenerationKeeper(
   place: () => ChildContext,
   current: IssuerSpec | undefined,
-  facts: Omit<Settings, "shape" | "from" | "namespace">,
+  facts: Omit<Settings, "withPlaceholders" | "from" | "namespace">,
   dependsOn: Dependency[],
 ): KeepIssuer {
   const declared = current ? [current] : [];
-  return (shape) => {
-    if (declared.some(({ generation }) => generation === shape.generation)) return [];
+  return (withPlaceholders) => {
+    if (declared.some(({ generation }) => generation === withPlaceholders.generation)) return [];
     const hasRoot = declared.some(({ issuerRef }) => !issuerRef);
-    declared.push(shape);
+    declared.push(withPlaceholders);
     return declareIssuer(
       place(),
-      { ...facts, shape, namespace: shape.namespace, from: (map) => map(shape) },
+      { ...facts, withPlaceholders, namespace: withPlaceholders.namespace, from: (map) => map(withPlaceholders) },
       dependsOn,
       hasRoot,
     );
@@ -77,15 +78,15 @@ export function declareOwnIssuer(
   cluster: ClusterArgs,
   dependsOn: Dependency[],
 ): { objects: Dependency[]; keep: KeepIssuer } {
-  const shape = ownIssuerOf(cluster.shape);
+  const withPlaceholders = ownIssuerOf(cluster.withPlaceholders);
   const from: Settings["from"] = (map) => cluster.from((spec) => map(ownIssuerOf(spec)!));
-  const part = shape && new ResourceGroup("EtcdIssuer", place);
+  const part = withPlaceholders && new ResourceGroup("EtcdIssuer", place);
   const within = (): ChildContext => ({ ...place, parent: part ?? new ResourceGroup("EtcdIssuer", place) });
   const facts = { path: "tls.issuer", awaits: cluster.awaits };
-  const objects = shape
-    ? declareIssuer(within(), { ...facts, shape, from, namespace: cluster.namespace }, dependsOn)
+  const objects = withPlaceholders
+    ? declareIssuer(within(), { ...facts, withPlaceholders, from, namespace: cluster.namespace }, dependsOn)
     : [];
-  const keep = previousGenerationKeeper(within, shape, facts, [...dependsOn, ...objects]);
-  if (part && !cluster.shape.tls?.pauseCAChange) keepProtectedGenerations(place.parent, part, keep);
+  const keep = previousGenerationKeeper(within, withPlaceholders, facts, [...dependsOn, ...objects]);
+  if (part && !cluster.withPlaceholders.tls?.pauseCAChange) keepProtectedGenerations(place.parent, part, keep);
   return { objects, keep };
 }

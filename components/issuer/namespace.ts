@@ -15,10 +15,10 @@ export function namespaceOfIssuer(
   resource: pulumi.Resource,
   args: Args,
   { component, parse, decidingOnly, warn }: Reader<ParsedIssuer>,
-  real: pulumi.Input<ParsedIssuer>,
+  resolved: pulumi.Input<ParsedIssuer>,
 ): pulumi.Input<string> {
-  if (!isDeferred(real)) return (real as ParsedIssuer).spec.namespace;
-  const validated = pulumi.output(real).apply(({ spec }) => spec.namespace);
+  if (!isDeferred(resolved)) return (resolved as ParsedIssuer).spec.namespace;
+  const validated = pulumi.output(resolved).apply(({ spec }) => spec.namespace);
   const find = async (): Promise<pulumi.Output<string> | string> => {
     if (!pulumi.runtime.isDryRun() || (await knownOf(validated)).known) return validated;
     const { known, value: namespace } = await knownOf(pulumi.output(args.namespace));

@@ -26,7 +26,7 @@ const KEY_TYPE = "$pulumi-nodejs:dynamic/etcd:IssuerSecret";
  */
 export function findPredecessor(
   { parent, connection }: ChildContext,
-  shape: IssuerSpec,
+  withPlaceholders: IssuerSpec,
   namespace: pulumi.Input<string>,
 ): Pick<IssuerSecretArgs, "knownAs" | "former"> {
   const found = pulumi.all([namespace, connection]).apply(async ([here, now]): Promise<Predecessor> => {
@@ -34,10 +34,10 @@ export function findPredecessor(
       ({ outputs }) =>
         outputs.connection?.kubeSystem === (now as FormerRoute["connection"])?.kubeSystem && outputs.namespace === here,
     );
-    const same = keys.find(({ outputs }) => outputs.secretName === issuerName(shape));
+    const same = keys.find(({ outputs }) => outputs.secretName === issuerName(withPlaceholders));
     if (same) return { knownAs: same.urn };
     const [last] = keys
-      .filter(({ outputs }) => sharesRoot(outputs, shape))
+      .filter(({ outputs }) => sharesRoot(outputs, withPlaceholders))
       .sort((a, b) => b.outputs.issuer!.generation - a.outputs.issuer!.generation);
     if (!last) return {};
     const { route, connection: before, secretName, issuer } = last.outputs;
@@ -46,7 +46,7 @@ export function findPredecessor(
     if ((await urnsOf(parent)).includes(component))
       return { former: { secretName, ...(route ? { route } : { connection: before }) } };
     const declared = await Promise.all(sharedIssuers().map(({ resource }) => urnsOf(resource)));
-    return declared.flat().includes(component) ? {} : { knownAs: `${stem}-${shape.generation}` };
+    return declared.flat().includes(component) ? {} : { knownAs: `${stem}-${withPlaceholders.generation}` };
   });
   // `former` is a secret whenever there is a connection that it could contain.
   return {

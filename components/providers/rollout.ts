@@ -212,7 +212,7 @@ function requestOf(olds: Partial<RolloutInputs>, news: RolloutInputs): RolloutRe
   return {
     spec: declaredSpec(spec),
     ...claimOf(olds, news),
-    settled: ifKnown(settled),
+    finalCas: ifKnown(settled),
     ca: ifKnown(ca),
     createsCaKey: isUnknown(caKey),
     awaits: news.dryRun && news.awaits,

@@ -41,7 +41,7 @@ interface TrustInputs extends AwaitingInputs {
   isProvisional?: boolean | undefined;
   /** Identifies this instance of the resource. Absent in the state of earlier releases. */
   instance?: string;
-  /** Outputs, as in `TrustOutcome`. */
+  /** Outputs, as in `TrustOutcome`. `settled` is the stored name of `finalCas`. */
   caBundle?: string;
   settled?: string;
 }
@@ -75,7 +75,7 @@ export const trustBundle: KubeMethods<TrustInputs> = {
   diff: isTrustDue,
 
   async apply(ports, olds, news, session) {
-    const outcome = await extendTrust(ports, {
+    const { finalCas, ...outcome } = await extendTrust(ports, {
       ...(await requestOf(ports, olds, news, session)),
       startsOver: session.firstHalf?.startsOver,
       holder,
@@ -84,7 +84,7 @@ export const trustBundle: KubeMethods<TrustInputs> = {
     session.firstRecord = outcome;
     const configMap = { kind: "ConfigMap", namespace: news.spec.namespace, name: trustBundleName(news.spec) } as const;
     const instance = await markInstance(ports, configMap, olds.instance);
-    return { present: true, unfinished: false, ...outcome, instance };
+    return { present: true, unfinished: false, ...outcome, settled: finalCas, instance };
   },
 
   /** Reads the ConfigMap, so that a refresh shows if another client changed it. */

@@ -132,7 +132,7 @@ export class TrustBundle extends EtcdDynamicResource {
   }
 
   /** The trust bundle as it will be at the end of the update, without CAs that no certificate needs, PEM. */
-  get settled(): pulumi.Output<string> {
+  get finalCas(): pulumi.Output<string> {
     return this.output("settled");
   }
 }

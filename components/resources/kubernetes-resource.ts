@@ -36,7 +36,7 @@ export function declareObject(
   opts: ObjectOptions,
   guard?: (...args: [...Parameters<Guard>, urn: pulumi.Output<string>]) => KubeObject,
 ): ComingObject {
-  const outline = render(cluster.shape);
+  const outline = render(cluster.withPlaceholders);
   // Releases before 0.1.0 named the resource like its Kubernetes object.
   const previousName = outline.metadata.name;
   const previous = (opts.aliases ?? []) as pulumi.Alias[];

@@ -40,7 +40,7 @@ export interface UpdateRequest extends OwnerClaim {
   /** Only in a preview: whether a Secret that is not found may still exist, because the account is read-only. */
   hidesSecrets?: true;
   /** Only in the second half: the final content of the trust bundle, as PEM. Absent until that is known. */
-  settled?: string;
+  finalCas?: string;
   /** While a CA rotation is paused: the TLS settings from before the rotation. */
   formerTls?: TlsSpec | undefined;
   /**

@@ -15,7 +15,7 @@ import {
 /** What the update does to the CAs that applications depend on. */
 export interface CaChanges {
   /** The final set of CAs (PEM). */
-  settled: string;
+  finalCas: string;
   /** Whether members move to a server certificate from a different CA, or clients to a renewed certificate of that CA. */
   changesCa: boolean;
   /** Whether members stop trusting some CA. */
@@ -27,7 +27,7 @@ export interface CaChanges {
 /** `isReissued` is for previews only, and says that the spec's Secret has yet to get its new server certificate. */
 export async function readCaChanges(
   { cluster, liveTls }: KubeObservation,
-  { bundle, settled }: { bundle: string; settled: string },
+  { bundle, finalCas }: { bundle: string; finalCas: string },
   isReissued = false,
 ): Promise<CaChanges> {
   const { spec } = cluster;
@@ -36,12 +36,12 @@ export async function readCaChanges(
       async (tls) => (await cluster.secret(certificateOf(tls, "server")!.secretName))?.certificate,
     ),
   );
-  const staying = isReissued ? settled : anchorsOf(coming, settled).join("");
+  const staying = isReissued ? finalCas : anchorsOf(coming, finalCas).join("");
   const changesCa = certificatesBeyond(anchorsOf(served, bundle).join(""), staying).length > 0;
-  const reverts = holdsServer(spec, liveTls) && !changesCa && chainsTo(served, settled);
+  const reverts = holdsServer(spec, liveTls) && !changesCa && chainsTo(served, finalCas);
   const held = reverts ? await cluster.get("v1", "Secret", heldSecretName(spec)) : undefined;
-  const drops = certificatesBeyond(bundle, settled).length > 0;
-  return { settled, changesCa, drops, revertsSince: held && createdAt(held) };
+  const drops = certificatesBeyond(bundle, finalCas).length > 0;
+  return { finalCas, changesCa, drops, revertsSince: held && createdAt(held) };
 }
 
 /** A workload with pods that need new files. */
@@ -65,7 +65,7 @@ export async function findRestart(
 ): Promise<Restart | undefined> {
   if (!readsOurFiles(application)) return undefined;
   const { spec } = cluster;
-  const files = await readFiles(cluster, application, caChanges.settled);
+  const files = await readFiles(cluster, application, caChanges.finalCas);
   const outdated = getsNewFiles ? application.pods : outdatedPods(spec, application.pods, files, caChanges.changesCa);
   const stamp = stampOf(spec, application.object.spec.template.metadata?.annotations);
   const isBegun = !getsNewFiles && isStampOf(stamp, files);

@@ -26,7 +26,7 @@ export interface TrustChange {
   /** The config key for adding CAs. */
   casPath: string;
   /** The final trust bundle (PEM). */
-  settled: string;
+  finalCas: string;
   leaves: ComingLeaves;
   /** Absent if no member has TLS yet. */
   live?: { bundle: string; server(): Promise<SecretMaterial | undefined> } | undefined;
@@ -37,16 +37,16 @@ export interface TrustChange {
  * the change that fixes it.
  */
 export async function connectionProblems(tls: TlsPort | undefined, change: TrustChange): Promise<CodedProblem[]> {
-  const { casPath, settled, leaves, live } = change;
-  const adds = certificatesBeyond(settled, live?.bundle).length > 0;
-  const mixed = union(settled, live?.bundle);
+  const { casPath, finalCas, leaves, live } = change;
+  const adds = certificatesBeyond(finalCas, live?.bundle).length > 0;
+  const mixed = union(finalCas, live?.bundle);
   const bytes = adds && oversizedCaNames(mixed);
   if (bytes) return [tooManyCas(casPath, mixed, bytes)];
   if (!tls) return [];
   const tryWith = (caBundle: string, tried: ComingLeaves, which: string): Promise<CodedProblem[]> =>
     handshakeProblems(tls, caBundle, tried, which);
-  const atEnd = await tryWith(union(settled), leaves, "");
-  if (atEnd.length > 0 || !live || (!adds && mixed === union(settled))) return atEnd;
+  const atEnd = await tryWith(union(finalCas), leaves, "");
+  if (atEnd.length > 0 || !live || (!adds && mixed === union(finalCas))) return atEnd;
 
   const material = await live.server();
   const current = material && { server: { path: leaves.server?.path ?? casPath, material } };
@@ -108,13 +108,13 @@ function tooManyCas(path: string, bundle: string, bytes: number): CodedProblem {
  * Warns if this change leaves the trust bundle without the root CA of the server certificate. `serverCas` gives its CAs
  * (PEM) if the certificate does not exist yet.
  */
-export function rootWarnings({ casPath, settled, leaves, live }: TrustChange, serverCas = ""): string[] {
+export function rootWarnings({ casPath, finalCas, leaves, live }: TrustChange, serverCas = ""): string[] {
   const chains = leaves.server ? [leaves.server.material.certificate] : certificatesOf(serverCas).map(String);
   const rootless = (bundle: string): string | undefined =>
     chains.some((chain) => hasRootOf(chain, bundle))
       ? undefined
       : chains.flatMap((chain) => anchorsOf(chain, bundle))[0]?.subject;
-  const subject = rootless(settled);
+  const subject = rootless(finalCas);
   if (!subject || (live && rootless(live.bundle))) return [];
   return [
     `the trust bundle has the intermediate CA ${inOneLine(subject)} without its root. etcd and Go clients accept that, but many that use OpenSSL, such as Node.js, do not. For these, add the root to ${pathName(casPath)}; members then accept every certificate below that root`,

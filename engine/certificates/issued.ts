@@ -37,9 +37,9 @@ export async function awaitCertificates(
  * Checks the certificates that do not come from cert-manager, before members restart: each must exist, and its CA must
  * stay trusted. Somebody may have changed one of the `tls.secrets` after the trust bundle was extended.
  */
-export async function assertCertificates(cluster: KubeCluster, settled: string | undefined): Promise<void> {
+export async function assertCertificates(cluster: KubeCluster, finalCas: string | undefined): Promise<void> {
   const { ports, spec } = cluster;
-  const bundle = settled ?? (await readBundle(cluster)) ?? "";
+  const bundle = finalCas ?? (await readBundle(cluster)) ?? "";
   for (const certificate of ownCertificates(spec.tls)) {
     const material = await cluster.secret(certificate.secretName);
     const wrong = material

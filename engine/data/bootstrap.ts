@@ -115,7 +115,7 @@ export async function admitMember(cluster: KubeCluster, ordinal: number, members
   return true;
 }
 
-/** Closes the ConfigMap. Called once every member has been seen running. */
+/** Forbids members without data to start or join. Called once every member has been seen running. */
 export async function closeBootstrap(cluster: KubeCluster): Promise<void> {
   const closed = closedBootstrap(cluster.spec);
   if (!same(await read(cluster), closed)) await write(cluster, closed);
@@ -130,7 +130,7 @@ export async function bootstrapDrift(cluster: KubeCluster): Promise<string[]> {
   return [
     live === undefined
       ? `${name} is missing: no member can start without it`
-      : `${name} lets a member without data start or join a cluster: the update closes it when every member is verified`,
+      : `${name} lets a member without data start or join a cluster: the update forbids both once every member is verified`,
   ];
 }
 

@@ -35,8 +35,8 @@ export async function previewFirstHalf(
   const { spec } = request;
   const bundle = early(readBundle({ ports, spec }));
   const found = await previewTrust(ports, request);
-  const { settled, unfinished, isProvisional } = found;
-  const expected = isProvisional ? last.expected : settled && trustRevision(settled);
+  const { finalCas, unfinished, isProvisional } = found;
+  const expected = isProvisional ? last.expected : finalCas && trustRevision(finalCas);
   const facts = { spec, ca, present: (await bundle) !== undefined, unfinished, expected, isProvisional };
   const isDue = isTrustDue(last, facts);
   return { ...found, ...(!isDue && { ...idleFindings(found), plan: [] }), isDue, facts };
@@ -55,19 +55,19 @@ export interface SecondHalf extends Preview {
   request: RolloutRequest;
 }
 
-/** `isSettled`: whether the state has the trust bundle at the end of this update. */
+/** `hasFinalCas`: whether the state has the trust bundle at the end of this update. */
 export async function previewSecondHalf(
   ports: KubePorts,
   whole: WholeRequest,
-  isSettled: boolean,
+  hasFinalCas: boolean,
   isReadOnly = false,
 ): Promise<SecondHalf> {
   const { spec, owner, state } = whole;
   const { finished, pausedFrom } = state;
-  const settled = isSettled ? spec.tls && state.trust?.settled : undefined;
+  const finalCas = hasFinalCas ? spec.tls && state.trust?.settled : undefined;
   const leaves = isReadOnly ? state.leaves : await givenLeaves(new Cluster(ports, spec));
   const renewed = leaves !== undefined && !same(state.leaves, leaves);
-  const request = { spec, owner, settled, leaves, renewed, formerTls: pausedFrom ?? finished.tls };
+  const request = { spec, owner, finalCas, leaves, renewed, formerTls: pausedFrom ?? finished.tls };
   return { ...(await (isReadOnly ? previewReadOnly : previewRollout)(ports, request, previousOf(whole))), request };
 }
 

@@ -101,8 +101,8 @@ async function previewHalves(
   const { spec, owner, state, isReadOnly } = request;
   if (isReadOnly) {
     const isDue = isTrustDue(state.trust ?? {}, { spec, ...(await assumedTrust(cluster, state.trust)) });
-    const isSettled = !isDue && same(state.finished.tls, spec.tls);
-    return { first: undefined, second: await previewSecondHalf(ports, request, isSettled, true) };
+    const hasFinalCas = !isDue && same(state.finished.tls, spec.tls);
+    return { first: undefined, second: await previewSecondHalf(ports, request, hasFinalCas, true) };
   }
   const first =
     spec.tls && formed(await previewFirstHalf(ports, { spec, owner, previous: previousOf(request) }, state.trust));

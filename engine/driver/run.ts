@@ -63,16 +63,16 @@ export async function runUpdate(
   const { request, operation, tokens, holdsServer } =
     (!firstRecord && current()?.second) || (await previewSecondHalf(viewOf(ports), whole(), true));
   const { steps } = await runRollout(ports, { ...request, planned: operation, tokens, firstRecord }, previous);
-  const settled = (): Promise<KubeObject> =>
+  const workload = (): Promise<KubeObject> =>
     cluster.despiteOutage(() => settledWorkload(new Cluster(viewOf(ports), spec), request));
   // As in a Pulumi program, the workload of a new cluster follows the second half.
-  if (!previous) await ports.kube.apply(await settled());
+  if (!previous) await ports.kube.apply(await workload());
   const finish = await finishUpdate(cluster, { previous, hadSteps: steps.length > 0, hasPipeline: true });
   const secrets = maintainsUsers(spec)
     ? await settleAccounts(ports, spec, { spec: previous, secrets: passwords })
     : undefined;
   if (rebuild) await restartWaitingClients(cluster);
-  await applier.applyFinal(await settled());
+  await applier.applyFinal(await workload());
   await releaseUnused(cluster, secretsInUse);
   await applier.note({
     finished: spec,
@@ -101,7 +101,7 @@ async function runFirstHalf(
   const { isDue, facts, staleTokens } =
     planned ?? (await previewFirstHalf(viewOf(ports), request, applier.state.trust));
   const outcome = isDue ? await extendTrust(ports, { ...request, staleTokens }) : undefined;
-  if (outcome) await applier.note({ trust: { ...facts, settled: outcome.settled } });
+  if (outcome) await applier.note({ trust: { ...facts, settled: outcome.finalCas } });
   if (spec.tls?.secrets) for (const { alias } of spec.tls.certificates) await copyGiven(cluster, alias);
   else await applier.applyCertificates();
   return outcome;

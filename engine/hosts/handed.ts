@@ -117,7 +117,7 @@ export async function checkGivenCertificates(
   if (!spec.tls || ca === undefined) return [];
   const bundle = runs ? await readBundle(cluster) : undefined;
   const live = bundle ? { bundle, server: () => cluster.secret("server") } : undefined;
-  const change: TrustChange = { casPath: "ca", settled: ca, leaves: {}, live };
+  const change: TrustChange = { casPath: "ca", finalCas: ca, leaves: {}, live };
   for (const side of ["server", "client"] as const) {
     const folder = certificateOf(spec.tls, side)!.secretName;
     change.leaves[side] = { path: `certificates.${folder}`, material: leaves[folder]! };

@@ -8,7 +8,7 @@ import { sourceOf } from "./sources";
  * The final trust bundle: the CAs of the certificates, plus the CAs that the spec lists. Undefined if any of them is
  * unknown. `ca` is the cluster's own CA, if it exists. `lookUp` finds the CA of an issuer.
  */
-export async function settledBundle(
+export async function findFinalCas(
   cluster: Cluster,
   ca: string | undefined,
   lookUp: LookUp<string | undefined>,

@@ -1,4 +1,4 @@
-export { settledBundle, subjectOf } from "./cas";
+export { findFinalCas, subjectOf } from "./cas";
 export { OBJECT, ownIssuerPermissions } from "./cert-manager-permissions";
 export { comingWrite, type Write } from "./coming-write";
 export { hasEndingAnchor } from "./ending-chain";

@@ -36,7 +36,7 @@ const ROTATION_MANAGER = "pulumi-etcd-rotation";
 export function staleness(
   material: SecretMaterial,
   asked: LeafSpec,
-  settled: string,
+  finalCas: string,
   now: number,
   purposes = purposesOf(asked.alias),
 ) {
@@ -44,22 +44,22 @@ export function staleness(
   if (!leaf) return "has no certificate";
   const encoding = material.key.includes("BEGIN PRIVATE KEY") ? "PKCS8" : "PKCS1";
   if (encoding !== asked.privateKey.encoding) return `its key is encoded as ${encoding}`;
-  if (!chainsTo(material.certificate, settled)) return "its issuer signs with another CA now";
+  if (!chainsTo(material.certificate, finalCas)) return "its issuer signs with another CA now";
   if (Date.parse(leaf.validFrom) - now > CLOCK_SKEW_MS) return `it is not valid before ${leaf.validFrom}`;
   const lack = requestFault(material, asked, purposes);
-  return lack ? `it ${lack.why}` : (overdue(leaf, asked, now) ?? outlived(material, settled, now, purposes));
+  return lack ? `it ${lack.why}` : (overdue(leaf, asked, now) ?? outlived(material, finalCas, now, purposes));
 }
 
 /** An issuer that extends lifetimes can issue a certificate that outlives its CA, and an intermediate can limit usages. */
 function outlived(
   { certificate }: SecretMaterial,
-  settled: string,
+  finalCas: string,
   now: number,
   purposes: Purpose[],
 ): string | undefined {
   const [leaf] = certificatesOf(certificate);
   if (!leaf || Date.parse(leaf.validFrom) > now) return undefined;
-  return chainFault(certificate, settled, { now, purposes })?.why;
+  return chainFault(certificate, finalCas, { now, purposes })?.why;
 }
 
 /** Reports a certificate that has expired, or that is still not renewed halfway through its renewal window. */

@@ -8,7 +8,7 @@ export interface LeafRequest {
   /** The spec of the last update; absent if the cluster is new. */
   previous?: EtcdSpec | undefined;
   /** The final trust bundle (PEM); absent until it is known. */
-  settled?: string | undefined;
+  finalCas?: string | undefined;
 }
 
 /** Finds the CA of an issuer, PEM; undefined if that is not known. */

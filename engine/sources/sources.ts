@@ -42,8 +42,8 @@ const issuer: CertificateSource = {
 const written: Pick<CertificateSource, "permissions" | "preview" | "sync"> = {
   permissions: (spec) => secretPermissions(spec, ["get", "list", "delete", "create", "patch"]),
   preview: async () => [],
-  async sync(cluster, { settled }, journal) {
-    await assertCertificates(cluster, settled);
+  async sync(cluster, { finalCas }, journal) {
+    await assertCertificates(cluster, finalCas);
     journal.condition("CertificateSynced", "every certificate exists");
     return false;
   },

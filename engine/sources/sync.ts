@@ -22,7 +22,7 @@ import type { LeafRequest } from "./source";
 /** The certificate steps that are needed beyond Pulumi's own resources. Changes nothing. */
 export async function previewCertificates(
   cluster: KubeCluster,
-  { previous, settled }: LeafRequest,
+  { previous, finalCas }: LeafRequest,
 ): Promise<PlanStep[]> {
   const { spec } = cluster;
   if (!previous?.tls) return [];
@@ -32,12 +32,12 @@ export async function previewCertificates(
     Promise.all(ownCertificates(spec.tls).map(async (leaf) => ((await failedBefore(cluster, leaf)) ? [leaf] : []))),
   ]);
   const steps: PlanStep[] = [];
-  const chains = new RenewedChains(cluster, settled ?? (await readBundle(cluster)) ?? "");
+  const chains = new RenewedChains(cluster, finalCas ?? (await readBundle(cluster)) ?? "");
   for (const { certificate, rendered } of pairs(spec, kept)) {
     const untouched = same(rendered, renderedOf(previous, certificate));
     if (untouched && (await isEdited(cluster, rendered))) steps.push(restoreStep(rendered));
     const outdated =
-      settled !== undefined && isLeftAlone(previous, certificate) && (await stale(cluster, certificate, settled));
+      finalCas !== undefined && isLeftAlone(previous, certificate) && (await stale(cluster, certificate, finalCas));
     const failed = failures.flat().includes(certificate);
     const isDue = rotated.includes(certificate) || Boolean(outdated) || failed;
     const next = isDue || (isLeftAlone(previous, certificate) && (await chains.predict(certificate)));
@@ -69,7 +69,7 @@ export function reissueSteps(previous: EtcdSpec, spec: EtcdSpec): PlanStep[] {
  */
 export async function syncCertificates(
   cluster: KubeCluster,
-  { previous, settled }: LeafRequest,
+  { previous, finalCas }: LeafRequest,
   journal: Journal,
 ): Promise<boolean> {
   const { spec } = cluster;
@@ -104,12 +104,12 @@ export async function syncCertificates(
     kept,
   );
   const rotated = wereIssued(previous) ? await toRotate(cluster, spec.tls?.rotate) : [];
-  const chains = new RenewedChains(cluster, settled ?? "");
+  const chains = new RenewedChains(cluster, finalCas ?? "");
   const replaced = new Map<LeafSpec, string>();
   await reissueAll(async (certificate) => {
     const token = rotated.includes(certificate) ? spec.tls?.rotate : undefined;
     const [fault, unseen] = await Promise.all([
-      settled === undefined ? undefined : stale(cluster, certificate, settled),
+      finalCas === undefined ? undefined : stale(cluster, certificate, finalCas),
       token === undefined ? undefined : ofUnseenCa(cluster, certificate),
     ]);
     if (unseen) replaced.set(certificate, unseen);
@@ -119,7 +119,7 @@ export async function syncCertificates(
   });
   if (!wereIssued(previous)) await rememberRotation(cluster);
   await awaitCertificates(cluster, checkMaterial, kept);
-  await warnOfOldCa(cluster, replaced, settled ?? "");
+  await warnOfOldCa(cluster, replaced, finalCas ?? "");
   journal.condition("CertificateSynced", "every certificate is issued");
   return journal.record().steps.length > before;
 }
@@ -139,12 +139,12 @@ async function ofUnseenCa(cluster: KubeCluster, { secretName, issuerRef }: LeafS
   return (await peekIssuer(cluster.ports, cluster.spec.namespace, issuerRef)) ? undefined : chain;
 }
 
-async function warnOfOldCa(cluster: KubeCluster, replaced: Map<LeafSpec, string>, settled: string): Promise<void> {
+async function warnOfOldCa(cluster: KubeCluster, replaced: Map<LeafSpec, string>, finalCas: string): Promise<void> {
   const old = [...replaced].map(async ([{ secretName }, before]) =>
-    haveSameSigner(before, (await cluster.secret(secretName))?.certificate ?? "", settled) ? [] : [before],
+    haveSameSigner(before, (await cluster.secret(secretName))?.certificate ?? "", finalCas) ? [] : [before],
   );
   const { clock, report } = cluster.ports;
-  for (const warning of oldCaWarnings((await Promise.all(old)).flat(), settled, clock.now())) report.warn?.(warning);
+  for (const warning of oldCaWarnings((await Promise.all(old)).flat(), finalCas, clock.now())) report.warn?.(warning);
 }
 
 function restoreStep({ metadata }: KubeObject): PlanStep {
@@ -178,11 +178,11 @@ function same(a: unknown, b: unknown): boolean {
 }
 
 /** Why a certificate must be replaced although cert-manager sees no reason to; `undefined` if it is fine. */
-async function stale(cluster: KubeCluster, certificate: LeafSpec, settled: string): Promise<string | undefined> {
+async function stale(cluster: KubeCluster, certificate: LeafSpec, finalCas: string): Promise<string | undefined> {
   const material = await cluster.secret(certificate.secretName);
   if (!material) return undefined;
   return (
-    staleness(material, certificate, settled, cluster.ports.clock.now(), purposesIn(cluster.spec, certificate)) ??
+    staleness(material, certificate, finalCas, cluster.ports.clock.now(), purposesIn(cluster.spec, certificate)) ??
     lifetimeFault(cluster, certificate, material)
   );
 }

@@ -27,12 +27,14 @@ import { copyOldServerCert, replacesServerCa } from "./held-server";
 import { reissueCertificates } from "./leaves";
 
 /** Refuses, before anything changes, a CA rotation that would lock out a declared application. */
-export const checkApplications: Check<Trust | undefined> = kubeCheck(async (planning, settled) => {
+export const checkApplications: Check<Trust | undefined> = kubeCheck(async (planning, finalCas) => {
   const { cluster, previous } = planning;
   const found = await findApplicationProblems(cluster, previous);
   if (found.length === 0 && (await caReaders(planning)).length === 0) return {};
-  const changes = settled ? await replacesServerCa(planning, settled) : classify(previous, cluster.spec).issuerChanged;
-  const readers = await judgeCaReaders(planning, changes ? { settled } : undefined);
+  const changes = finalCas
+    ? await replacesServerCa(planning, finalCas)
+    : classify(previous, cluster.spec).issuerChanged;
+  const readers = await judgeCaReaders(planning, changes ? { finalCas } : undefined);
   const problems = [...found, ...readers.problems];
   const completes = changes && !cluster.spec.tls?.pauseCAChange;
   refuse(
@@ -47,8 +49,8 @@ export const restartApplications: KubeAction<Trust | undefined> = {
   keepsState: true,
   readOnly: "assume",
 
-  async plan(planning, settled) {
-    const restarts = await predictRestarts(planning, settled);
+  async plan(planning, finalCas) {
+    const restarts = await predictRestarts(planning, finalCas);
     const steps: PlanStep[] = [];
     for (const restart of restarts.filter(isActedOn)) {
       const passwords = await newPasswords((await planning.live()).observation, restart.application);
@@ -72,12 +74,12 @@ export const restartApplications: KubeAction<Trust | undefined> = {
     return { steps: [...waits, ...due.map((application) => restartStep({ application }))] };
   },
 
-  async run(running, settled) {
+  async run(running, finalCas) {
     const { cluster, journal } = running;
     if (declaredWorkloads(cluster.spec).length === 0) return;
     const { observation, bundle } = await running.look();
     const { caChanges, due } = await cluster.retry("the applications to be read", async () => {
-      const caChanges = await readCaChanges(observation, { bundle: bundle?.pem ?? "", settled: settled?.pem ?? "" });
+      const caChanges = await readCaChanges(observation, { bundle: bundle?.pem ?? "", finalCas: finalCas?.pem ?? "" });
       const found = await Promise.all(
         (await readApplications(cluster)).map((each) => findRestart(cluster, each, caChanges)),
       );
@@ -96,18 +98,18 @@ export const restartApplications: KubeAction<Trust | undefined> = {
   },
 };
 
-async function predictRestarts(planning: Planning<KubePorts>, settled: Trust | undefined): Promise<Restart[]> {
+async function predictRestarts(planning: Planning<KubePorts>, finalCas: Trust | undefined): Promise<Restart[]> {
   const { cluster, request } = planning;
   const applications = await readApplications(cluster);
   if (applications.length === 0) return [];
   const [{ observation }, { bundle }] = await Promise.all([planning.live(), planning.look()]);
-  const staying = (settled ?? bundle)?.pem ?? "";
+  const staying = (finalCas ?? bundle)?.pem ?? "";
   const steps = planning.partsOf(reissueCertificates).flatMap((part) => part.steps ?? []);
   const writeOf = (leaf: LeafSpec): Promise<Write> => comingWrite(cluster, leaf, { steps, leaves: request.leaves });
   const isReissued = (await writeOf(certificateOf(cluster.spec.tls, "server")!)) === "certificate";
-  const found = await readCaChanges(observation, { bundle: bundle?.pem ?? "", settled: staying }, isReissued);
+  const found = await readCaChanges(observation, { bundle: bundle?.pem ?? "", finalCas: staying }, isReissued);
   const changesCa = found.changesCa || planning.did(copyOldServerCert);
-  const caChanges: CaChanges = { ...found, changesCa, drops: casNotIn(bundle, settled ?? bundle).length > 0 };
+  const caChanges: CaChanges = { ...found, changesCa, drops: casNotIn(bundle, finalCas ?? bundle).length > 0 };
   const getsNewCa =
     isReissued && (planning.did(copyOldServerCert) || classify(planning.previous, cluster.spec).issuerChanged);
   const mended = planning.partsOf(repairCaFiles).some(({ steps }) => steps?.length)

@@ -16,7 +16,7 @@ const ASSUMED = "this account cannot see the next CA, so the plan assumes that i
  */
 export async function assumedCas(planning: Planning): Promise<Planned<Trust | undefined>> {
   const { cluster, request, previous } = planning;
-  if (request.settled !== undefined) return { result: { pem: request.settled } };
+  if (request.finalCas !== undefined) return { result: { pem: request.finalCas } };
   const { bundle } = await planning.live();
   const { spec } = cluster;
   const steps = issuersOf(spec).map((issuer): PlanStep => ({ kind: "ask-issuer", issuer }));

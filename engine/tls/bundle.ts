@@ -13,13 +13,13 @@ import { FatalError, isOnKubernetes, type KubeCluster, readTrustedCas, refuse, w
 import type { PlanStep } from "../plan";
 import {
   currentCa,
+  findFinalCas,
   type IssuerOutage,
   isAmong,
   issuerPath,
   issuersOf,
   learnCa,
   readGiven,
-  settledBundle,
   toleratedOutages,
 } from "../sources";
 import type { Trust } from "../x509";
@@ -53,7 +53,7 @@ export const discoverCas: Action<EtcdSpec, Trust | undefined> = {
     const further = (await readTrustedCas(cluster)).join("\n");
     const probes: ComingLeaves = {};
     const outages = await toleratedOutages(cluster);
-    const found = await settledBundle(cluster, running.request.ca, async (ref, issuing) => {
+    const found = await findFinalCas(cluster, running.request.ca, async (ref, issuing) => {
       if (isAmong(outages, ref)) return currentCa(issuing, ref);
       const ca = await learnCa(issuing, ref, further, ({ alias, commonName }, material) => {
         if (alias === "server" || alias === "client")
@@ -149,7 +149,7 @@ async function proveTrust(
   const served = hasTlsMembers(observation) && certificateOf(observation.liveTls, "server");
   const change: TrustChange = {
     casPath: "etcd:tls.trustedCAs",
-    settled: trust.pem,
+    finalCas: trust.pem,
     leaves: { ...given, ...probes },
     live: served && bundle?.pem ? { bundle: bundle.pem, server: () => cluster.secret(served.secretName) } : undefined,
   };

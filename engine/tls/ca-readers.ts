@@ -28,12 +28,12 @@ export interface CaReaders {
 /** `change` is set if the server certificate gets a different CA, and holds the final set of CAs. */
 export async function judgeCaReaders(
   planning: Planning<KubePorts>,
-  change: { settled: Trust | undefined } | undefined,
+  change: { finalCas: Trust | undefined } | undefined,
 ): Promise<CaReaders> {
   const judged = (await caReaders(planning)).map(async (application): Promise<CaReaders> => {
     const problem =
       (await otherIssuer(planning, application, change !== undefined)) ??
-      (change && (await staleCopy(planning, application, change.settled)));
+      (change && (await staleCopy(planning, application, change.finalCas)));
     if (problem) return { problems: [problem], warnings: [] };
     return {
       problems: [],
@@ -90,13 +90,13 @@ function sharesIssuer(tls: TlsSpec | undefined, alias: LeafSpec["alias"]): boole
 async function staleCopy(
   planning: Planning<KubePorts>,
   application: Application,
-  settled: Trust | undefined,
+  finalCas: Trust | undefined,
 ): Promise<ApplicationProblem | undefined> {
   const { cluster } = planning;
   const { observation, bundle } = await planning.live();
   const served = observation.liveTls && (await serverLeaf(cluster, observation.liveTls));
   const old = anchorsOf(served?.certificate ?? "", bundle?.pem ?? "");
-  const next = certificatesOf(settled?.server || settled?.pem || "").filter((ca) => !has(old.join(""), ca));
+  const next = certificatesOf(finalCas?.server || finalCas?.pem || "").filter((ca) => !has(old.join(""), ca));
   const others = application.secrets.filter((name) => !application.leaves.some((leaf) => leaf.secretName === name));
   const places = [
     ...others.map((name) => ["Secret", name]),

@@ -26,16 +26,16 @@ export function servesOldServerCert({ cluster, liveTls }: Observation): boolean 
 }
 
 /** Whether clients need a different CA for the next server certificate than for the current one. */
-export async function replacesServerCa(update: Update, settled: Trust): Promise<boolean> {
+export async function replacesServerCa(update: Update, finalCas: Trust): Promise<boolean> {
   const { observation, bundle } = await update.live();
   const { cluster, liveTls } = observation;
   const served = liveTls && (await serverLeaf(cluster, liveTls));
   if (!served && !(liveTls && update.request.hidesSecrets)) return false;
-  if (settled.coming) return !settled.coming.keepsKey;
-  if (!served) return casNotIn(bundle, settled).length > 0;
-  if (!chainsTo(served.certificate, settled.server || settled.pem!)) return true;
+  if (finalCas.coming) return !finalCas.coming.keepsKey;
+  if (!served) return casNotIn(bundle, finalCas).length > 0;
+  if (!chainsTo(served.certificate, finalCas.server || finalCas.pem!)) return true;
   // The issuer returns no CA, and `tls.trustedCAs` has both.
-  return settled.server === "" && classify(update.previous, update.request.spec).issuerChanged;
+  return finalCas.server === "" && classify(update.previous, update.request.spec).issuerChanged;
 }
 
 /** Whether some clients need new files before members may serve their next certificate. */
@@ -44,27 +44,27 @@ export const mustHold: KubeAction<Trust, boolean | undefined> = {
   keepsState: true,
   // The plan for GitOps ignores `tls.pauseCAChange`.
   readOnly: "plan",
-  plan: async (planning, settled) => ({ result: await hasWaitingClients(planning, settled) }),
+  plan: async (planning, finalCas) => ({ result: await hasWaitingClients(planning, finalCas) }),
 
-  async assume(planning, settled) {
+  async assume(planning, finalCas) {
     const {
       previous,
       request: { spec },
     } = planning;
     const { bundle } = await planning.live();
     // The server certificate cannot be read here. A CA that is merely added to `tls.trustedCAs` replaces nothing.
-    const replaces = casNotIn(bundle, settled).length > 0 || classify(previous, spec).issuerChanged;
-    return { result: declaredWorkloads(spec).length > 0 && casNotIn(settled, bundle).length > 0 && replaces };
+    const replaces = casNotIn(bundle, finalCas).length > 0 || classify(previous, spec).issuerChanged;
+    return { result: declaredWorkloads(spec).length > 0 && casNotIn(finalCas, bundle).length > 0 && replaces };
   },
 
   run: hasWaitingClients,
 };
 
-async function hasWaitingClients(update: Update<KubePorts>, settled: Trust): Promise<boolean> {
+async function hasWaitingClients(update: Update<KubePorts>, finalCas: Trust): Promise<boolean> {
   const { cluster } = update;
   if (cluster.spec.tls?.pauseCAChange && (await movesSecrets(update))) return true;
   const isAsked = cluster.spec.tls?.pauseCAChange || (await readApplications(cluster)).some(readsOurFiles);
-  return isAsked && replacesServerCa(update, settled);
+  return isAsked && replacesServerCa(update, finalCas);
 }
 
 /** Clients need the pause to move to the Secrets of another source, even if that has the same CA. */

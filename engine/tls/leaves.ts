@@ -72,8 +72,8 @@ export const reissueCertificates: KubeAction<Trust | undefined, boolean | undefi
   needsKubernetes: true,
   readOnly: "assume",
 
-  async plan({ cluster, previous }, settled) {
-    const steps = await sourceOf(cluster.spec).preview(cluster, { previous, settled: settled?.pem });
+  async plan({ cluster, previous }, finalCas) {
+    const steps = await sourceOf(cluster.spec).preview(cluster, { previous, finalCas: finalCas?.pem });
     return { steps, result: steps.length > 0 };
   },
 
@@ -82,8 +82,8 @@ export const reissueCertificates: KubeAction<Trust | undefined, boolean | undefi
     return { steps, result: steps.length > 0 };
   },
 
-  run: ({ cluster, previous, journal }, settled) =>
-    sourceOf(cluster.spec).sync(cluster, { previous, settled: settled?.pem }, journal),
+  run: ({ cluster, previous, journal }, finalCas) =>
+    sourceOf(cluster.spec).sync(cluster, { previous, finalCas: finalCas?.pem }, journal),
 
   script(script, _, { steps = [] }) {
     if (steps.length > 0) script.begin("certificates");

@@ -58,12 +58,12 @@ export function runsTemplate({ workload, pods }: Observation): boolean {
  * Whether every member with TLS material accepts certificates from all CAs in the bundle, and still would if it were
  * recreated. Members without TLS material read the bundle in the rolling restart that adds TLS.
  */
-export async function trustsAlready(observation: Observation, bundle: Trust, settled: Trust): Promise<boolean> {
+export async function trustsAlready(observation: Observation, bundle: Trust, finalCas: Trust): Promise<boolean> {
   const { cluster, workload, pods } = observation;
   // Adopted members read their certificates from other files, and must switch to ours before those are replaced.
   if (pods.some(isForeign)) return false;
   const started = [workload?.templateAnnotations ?? {}, ...pods.map((pod) => pod.annotations)].filter(hasMaterial);
-  const revisions = [bundle, settled].map(revisionOf);
+  const revisions = [bundle, finalCas].map(revisionOf);
   if (started.every((annotations) => revisions.includes(annotations[TRUST_REVISION] ?? ""))) return true;
   // A CA renewed with the same key has a new certificate, but members that trust the old one accept what it signs.
   if (bundle.coming) return bundle.coming.keepsKey;

@@ -20,28 +20,28 @@ export const warnOfOldCa: KubeAction<Trust | undefined> = {
   keepsState: true,
   readOnly: "assume",
   assume: async () => ({}),
-  plan: async (planning, settled) => ({ warnings: await findWarnings(planning, settled) }),
+  plan: async (planning, finalCas) => ({ warnings: await findWarnings(planning, finalCas) }),
 
   /** Warns only about what the preview could not know without asking an issuer. */
-  async run(running, settled) {
+  async run(running, finalCas) {
     const { cluster, request, previous } = running;
     if (!ownCertificates(previous?.tls).some((leaf) => hasOtherOrigin(running, leaf))) return;
-    const [warning] = await findWarnings(running, settled);
+    const [warning] = await findWarnings(running, finalCas);
     if (warning === undefined) return;
     const predicted = await findWarnings(running, (await predictCas(cluster, request, previous)).trust);
     if (predicted.length === 0) cluster.ports.report.warn?.(warning);
   },
 };
 
-async function findWarnings(update: Update<KubePorts>, settled: Trust | undefined): Promise<string[]> {
+async function findWarnings(update: Update<KubePorts>, finalCas: Trust | undefined): Promise<string[]> {
   const found = await Promise.all(
     ownCertificates(update.previous?.tls).map(async (leaf) => {
       const current = (await update.cluster.secret(leaf.secretName))?.certificate ?? "";
-      return { current, signer: await nextSigner(update, leaf, current, settled) };
+      return { current, signer: await nextSigner(update, leaf, current, finalCas) };
     }),
   );
   if (found.every(({ signer }) => signer === "same")) return [];
-  const staying = settled ? (settled.pem ?? "") : await knownToStay(update);
+  const staying = finalCas ? (finalCas.pem ?? "") : await knownToStay(update);
   const warningsFor = (kind: Signer): string[] => {
     const leaves = found.flatMap(({ current, signer }) => (signer === kind ? current : []));
     return oldCaWarnings(leaves, staying, update.cluster.ports.clock.now());
@@ -59,7 +59,7 @@ async function nextSigner(
   update: Update<KubePorts>,
   leaf: LeafSpec,
   current: string,
-  settled: Trust | undefined,
+  finalCas: Trust | undefined,
 ): Promise<Signer> {
   const { cluster, previous } = update;
   const { tls, namespace } = cluster.spec;
@@ -73,7 +73,7 @@ async function nextSigner(
     return stays ? "same" : "other";
   }
   const isMoved = hasOtherOrigin(update, leaf);
-  if (!isMoved && tls.rotate === previous?.tls?.rotate && casNotIn(settled, bundle).length === 0) return "same";
+  if (!isMoved && tls.rotate === previous?.tls?.rotate && casNotIn(finalCas, bundle).length === 0) return "same";
   // Two issuers may share a CA, so compare the CAs and not the issuers' names.
   const ref = certificateOf(tls, leaf.alias)?.issuerRef;
   const [signer] = certificatesOf((ref && (await peekIssuer(cluster.ports, namespace, ref)))?.certificate ?? "");
@@ -82,7 +82,7 @@ async function nextSigner(
   // The update creates these CAs.
   if (!ref || (tls.issuer && isDeepStrictEqual(ref, tls.issuerRef))) return "other";
   // An issuer whose Secret cannot be read has returned its CA, but that says nothing about its intermediates.
-  const returned = isDeepStrictEqual(ref, certificateOf(tls, "server")?.issuerRef) ? settled?.server : undefined;
+  const returned = isDeepStrictEqual(ref, certificateOf(tls, "server")?.issuerRef) ? finalCas?.server : undefined;
   return certificatesOf(returned ?? "").some((ca) => issued(ca, certificate)) ? "same" : "unknown";
 }
 

@@ -27,17 +27,17 @@ import {
 import { replacesServerCa, serverLeaf, servesOldServerCert, writeHeld } from "./held-server";
 
 /** The trust bundle after this update. While a CA rotation is paused, no CA is removed from it. */
-export async function keptTrust(update: Update, settled: Trust | undefined): Promise<Trust | undefined> {
-  if (!update.request.spec.tls?.pauseCAChange) return settled;
-  await update.check(mentionPause, settled);
+export async function keptTrust(update: Update, finalCas: Trust | undefined): Promise<Trust | undefined> {
+  if (!update.request.spec.tls?.pauseCAChange) return finalCas;
+  await update.check(mentionPause, finalCas);
   const { observation, bundle } = await update.look();
-  return settled && hasTlsMembers(observation) ? mergeTrust(bundle, settled) : settled;
+  return finalCas && hasTlsMembers(observation) ? mergeTrust(bundle, finalCas) : finalCas;
 }
 
-async function mentionPause(planning: Planning, settled: Trust | undefined): Promise<Part> {
+async function mentionPause(planning: Planning, finalCas: Trust | undefined): Promise<Part> {
   const { observation, bundle } = await planning.look();
-  const old = certificatesBeyond(bundle?.pem ?? "", (settled ?? bundle)?.pem);
-  const isSameCa = settled && old.length === 0 && !(await replacesServerCa(planning, settled));
+  const old = certificatesBeyond(bundle?.pem ?? "", (finalCas ?? bundle)?.pem);
+  const isSameCa = finalCas && old.length === 0 && !(await replacesServerCa(planning, finalCas));
   if (isSameCa && servesOldServerCert(observation))
     return {
       warnings: [
@@ -46,7 +46,7 @@ async function mentionPause(planning: Planning, settled: Trust | undefined): Pro
     };
   const warning =
     old.length > 0 || servesOldServerCert(observation)
-      ? `${keyName("tls.pauseCAChange")} pauses the CA rotation: members still trust ${describeOldCas(old, settled) || "the old CA"}, and keep their server certificate. When every client has loaded ${terms().caBundle} and its new certificate, remove the key`
+      ? `${keyName("tls.pauseCAChange")} pauses the CA rotation: members still trust ${describeOldCas(old, finalCas) || "the old CA"}, and keep their server certificate. When every client has loaded ${terms().caBundle} and its new certificate, remove the key`
       : `${keyName("tls.pauseCAChange")} is set: a CA rotation pauses as soon as the members trust both CAs`;
   return { warnings: [warning] };
 }

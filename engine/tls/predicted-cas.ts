@@ -5,9 +5,9 @@ import { type Cluster, early, isOnKubernetes, readTrustedCas } from "../cluster"
 import {
   assertPermittedNames,
   currentCa,
+  findFinalCas,
   isAmong,
   peekCa,
-  settledBundle,
   subjectOf,
   toleratedOutages,
 } from "../sources";
@@ -27,7 +27,7 @@ export async function predictCas(
 ): Promise<Predicted> {
   const { spec } = cluster;
   const outages = early(toleratedOutages(cluster));
-  const known = await settledBundle(cluster, request.ca, async (ref, issuing) => {
+  const known = await findFinalCas(cluster, request.ca, async (ref, issuing) => {
     const [ca] = await Promise.all([peekCa(issuing.ports, spec.namespace, ref), assertPermittedNames(issuing, ref)]);
     return isAmong(await outages, ref) ? currentCa(issuing, ref) : ca;
   });

@@ -114,17 +114,17 @@ export const repairTrust: Action<Repair> = {
  * Has cert-manager reissue the previous spec's certificates, when TLS is being removed but the current ones are
  * unusable.
  */
-const reissueLast: KubeAction<{ spec: EtcdSpec; settled: string | undefined }> = {
+const reissueLast: KubeAction<{ spec: EtcdSpec; finalCas: string | undefined }> = {
   needsKubernetes: true,
   readOnly: "skip",
 
-  plan: async ({ cluster }, { spec, settled }) => ({
-    steps: await sourceOf(spec).preview(cluster.withSpec(spec), { previous: spec, settled }),
+  plan: async ({ cluster }, { spec, finalCas }) => ({
+    steps: await sourceOf(spec).preview(cluster.withSpec(spec), { previous: spec, finalCas }),
   }),
 
-  async run(running, { spec, settled }) {
+  async run(running, { spec, finalCas }) {
     const { cluster, pods } = (await running.look()).observation;
-    await sourceOf(spec).sync(cluster.withSpec(spec), { previous: spec, settled }, running.journal);
+    await sourceOf(spec).sync(cluster.withSpec(spec), { previous: spec, finalCas }, running.journal);
     await refreshMounts(cluster, pods);
   },
 };
@@ -153,7 +153,7 @@ export async function renewForRemoval(update: Update): Promise<Trust | undefined
   // The issuer may have a different CA by now.
   const wide = mergeTrust(bundle, ca ? { pem: ca.certificate } : await update.do(discoverCas, spec))!;
   await update.do(setBundle, wide);
-  await (ca ? update.do(issueLast, { spec, ca }) : update.do(reissueLast, { spec, settled: wide.pem }));
+  await (ca ? update.do(issueLast, { spec, ca }) : update.do(reissueLast, { spec, finalCas: wide.pem }));
   return wide;
 }
 

@@ -72,16 +72,16 @@ const restartMembers: Action<RestartWork> = {
  * Restarts members so that they load the trust bundle, without changing their stage. Members that already trust the CAs
  * are not restarted, unless they have to mount different Secrets before the CA of their certificates is dropped.
  */
-export async function rollToTrustBundle(update: Update, bundle: Trust, settled: Trust): Promise<void> {
+export async function rollToTrustBundle(update: Update, bundle: Trust, finalCas: Trust): Promise<void> {
   const { observation } = await update.look();
   if (!hasTlsMembers(observation)) return;
   const { owner } = update.request;
   const { spec } = observation.cluster;
   const mounts = await mountsFor(observation, bundle);
-  const mustMove = casNotIn(bundle, settled).length > 0 && mounts.asWanted && !mountsSpecSecrets(observation);
-  const holds = await update.do(mustHold, settled);
+  const mustMove = casNotIn(bundle, finalCas).length > 0 && mounts.asWanted && !mountsSpecSecrets(observation);
+  const holds = await update.do(mustHold, finalCas);
   const isInPlace = !mustMove && (!holds || (servesOldServerCert(observation) && runsTemplate(observation)));
-  if (isInPlace && admitsAlready(observation) && (await trustsAlready(observation, bundle, settled))) return;
+  if (isInPlace && admitsAlready(observation) && (await trustsAlready(observation, bundle, finalCas))) return;
   await update.do(restoreOldServerCert);
   if (holds && !servesOldServerCert(observation)) await update.do(copyOldServerCert);
   const tls = mounts.tls && admittingBoth(holds ? withHeldServer(spec, mounts.tls) : mounts.tls, spec);

@@ -31,14 +31,14 @@ export interface TrustPreview extends Findings {
   /** The steps, as text. */
   plan: string[];
   /** The final trust bundle (PEM); absent if the preview cannot know it. */
-  settled?: string;
+  finalCas?: string;
   /** Whether a CA has to be added to the trust bundle, or members have to be restarted to trust it. */
   unfinished: boolean;
   /** The workloads whose auth tokens these steps invalidate; absent if there are none. */
   staleTokens?: string[];
   /** Whether the cluster never formed and will be recreated. */
   startsOver?: true;
-  /** Whether an issuer is unavailable, in which case `settled` keeps every CA. */
+  /** Whether an issuer is unavailable, in which case `finalCas` keeps every CA. */
   isProvisional?: true;
 }
 
@@ -47,7 +47,7 @@ export interface TrustOutcome extends UpdateRecord {
   caBundle: string;
   revision: string;
   /** The final trust bundle (PEM), for when no certificate from the old CA is in use any more. */
-  settled: string;
+  finalCas: string;
 }
 
 /** Previews adding CAs to the trust bundle, without changing anything. Throws `Refusal`. */
@@ -63,25 +63,25 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
   const { observation, bundle } = await planner.live();
   if (hasKubernetes(observation)) await warnWithoutQuorum(observation, previous);
   await planner.check(checkMembers);
-  const settled = await beforeCertificates(planner);
+  const finalCas = await beforeCertificates(planner);
   const [lockouts, { lockout, work }] = await Promise.all([
-    findLockouts(planner, settled),
+    findLockouts(planner, finalCas),
     planTokens(planner),
     planner.check(checkPods),
     planner.check(assertDiskSpace),
   ]);
   const { findings } = planner;
-  const isKnown = settled !== undefined && settled.coming === undefined;
+  const isKnown = finalCas !== undefined && finalCas.coming === undefined;
   const changes = findings.steps.some(({ kind }) => kind !== "ask-issuer") || attempt !== undefined;
   const isProvisional = (await outages).length > 0;
   return {
     ...withPlan(findings),
     ...withLockouts(lockout ? { lockouts: [lockout] } : {}, lockouts),
     ...(work.hit.length > 0 && { staleTokens: work.hit }),
-    ...(isKnown && { settled: settled.pem! }),
+    ...(isKnown && { finalCas: finalCas.pem! }),
     ...(isProvisional && { isProvisional }),
     ...(attempt && { startsOver: true }),
-    unfinished: changes || (settled === undefined && (await willIssue(cluster, { previous, settled: bundle?.pem }))),
+    unfinished: changes || (finalCas === undefined && (await willIssue(cluster, { previous, finalCas: bundle?.pem }))),
   };
 }
 
@@ -92,7 +92,7 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
  */
 async function willIssue(cluster: KubeCluster, request: LeafRequest): Promise<boolean> {
   const steps = await sourceOf(cluster.spec).preview(cluster, request);
-  return steps.some(({ kind }) => kind !== "ask-chain") || hasEndingAnchor(cluster, request.settled ?? "");
+  return steps.some(({ kind }) => kind !== "ask-chain") || hasEndingAnchor(cluster, request.finalCas ?? "");
 }
 
 /**
@@ -115,7 +115,7 @@ async function runFirstHalf(execution: Execution, request: TrustRequest): Promis
   await assertGivenSecrets(cluster as KubeCluster);
   await relabelKeptObjects(execution);
   await noteStaleTokens(cluster as KubeCluster, request.staleTokens);
-  const settled = (await beforeCertificates(execution))!.pem!;
+  const finalCas = (await beforeCertificates(execution))!.pem!;
   // Somebody may have deleted the trust bundle in the meantime.
   await restoreBundle(execution);
   const caBundle = (await execution.look()).bundle?.pem;
@@ -124,5 +124,5 @@ async function runFirstHalf(execution: Execution, request: TrustRequest): Promis
       "ETCD_CHANGED_EXTERNALLY",
       `the trust bundle of ${request.spec.name} was deleted during the update. Run the update again, which recreates it`,
     );
-  return { caBundle, revision: trustRevision(caBundle), settled, ...journal.record() };
+  return { caBundle, revision: trustRevision(caBundle), finalCas, ...journal.record() };
 }

@@ -81,9 +81,9 @@ async function putBackFirst(update: Update, work: HostsWork): Promise<OperationK
 async function updateHosts(update: Update, work: HostsWork): Promise<OperationKind> {
   let hasNewLeaves = false;
   const firstHalf = async (): Promise<Trust | undefined> => {
-    const settled = update.request.spec.tls && (await beforeCertificates(update));
+    const finalCas = update.request.spec.tls && (await beforeCertificates(update));
     hasNewLeaves = await update.do(handOverLeaves, work);
-    return settled;
+    return finalCas;
   };
   const kind =
     (await update.do(install, work)) ??

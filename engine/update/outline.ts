@@ -34,10 +34,10 @@ export async function outlineUpdate(asked: OutlineRequest): Promise<{ stages: Ou
   const trustBundle = bundle === undefined ? undefined : renderTrustBundle(from, bundle);
   const stages = new Stages(from, to, { workload, trustBundle, certificates: certManagerObjects(from) });
   const outline = new Outline(assumedState(from, to, workload, bundle), stages, cas.to);
-  const settled = to.tls && (await beforeCertificates(outline));
+  const finalCas = to.tls && (await beforeCertificates(outline));
   applyBundleMetadata(stages);
   applyCertificates(stages);
-  await afterCertificates(outline, settled);
+  await afterCertificates(outline, finalCas);
   if (outline.did(copyOldServerCert)) stages.tell(heldStep("drop-held", to));
   // The leader is not known without access to the cluster.
   return {

@@ -54,7 +54,7 @@ export function readOnlyPorts<P extends KubePorts>(ports: P): P {
 
 /**
  * Previews both halves of an update with `readOnlyPorts`. It starts from the live workload, pods and trust bundle, and
- * assumes that the members are healthy. `request.settled` is set if the CAs do not change. Throws `Refusal`.
+ * assumes that the members are healthy. `request.finalCas` is set if the CAs do not change. Throws `Refusal`.
  */
 export async function previewReadOnly(
   ports: KubePorts,
@@ -84,10 +84,10 @@ export async function previewReadOnly(
 }
 
 async function planAll(reading: ReadOnlyPlanner): Promise<Lockout[]> {
-  const { spec, settled, renewed } = reading.request as RolloutRequest;
+  const { spec, finalCas, renewed } = reading.request as RolloutRequest;
   const cas = spec.tls && (await beforeCertificates(reading));
   const found = await unlessHidden(findLockouts(reading, cas));
-  await afterCertificates(reading, settled === undefined ? cas : { pem: settled }, renewed);
+  await afterCertificates(reading, finalCas === undefined ? cas : { pem: finalCas }, renewed);
   return found?.lockouts ?? [];
 }
 

@@ -56,15 +56,15 @@ export async function previewRollout(ports: KubePorts, request: RolloutRequest, 
   const { planner, attempt } = await begun;
   let lockouts: Promise<Pick<Findings, "lockouts">> | undefined;
   const planFirstHalf = async (): Promise<Trust | undefined> => {
-    const settled = request.spec.tls && (await beforeCertificates(planner));
+    const finalCas = request.spec.tls && (await beforeCertificates(planner));
     // TrustBundle's preview shows these steps. Only the resulting state matters here.
     planner.leaveOut();
-    return settled;
+    return finalCas;
   };
   const firstHalf = async (): Promise<Trust | undefined> => {
-    const settled = request.settled === undefined ? await planFirstHalf() : { pem: request.settled };
-    lockouts = early(findLockouts(planner, settled));
-    return settled;
+    const finalCas = request.finalCas === undefined ? await planFirstHalf() : { pem: request.finalCas };
+    lockouts = early(findLockouts(planner, finalCas));
+    return finalCas;
   };
   const preview = await previewOf(
     planner,
@@ -107,8 +107,8 @@ export async function previewOf<T extends Pick<Preview, "operation">>(
 
 /** Updates the running members to the spec. If there are none yet, no member is restarted. */
 export function runRollout(ports: KubePorts, request: RolloutRequest, previous?: EtcdSpec): Promise<Outcome> {
-  const { settled, renewed, tokens } = request;
-  const firstHalf = async () => (settled === undefined ? undefined : { pem: settled });
+  const { finalCas, renewed, tokens } = request;
+  const firstHalf = async () => (finalCas === undefined ? undefined : { pem: finalCas });
   const run = async (execution: Execution): Promise<Outcome> =>
     outcomeOf(execution, await execution.do(wholeUpdate, { firstHalf, renewed, tokens }));
   return execute(

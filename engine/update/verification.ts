@@ -35,10 +35,10 @@ export interface MembershipFacts {
 /**
  * Waits until the cluster matches the spec, seen from outside: every member answers with the intended scheme, is
  * registered under the intended URLs, and accepts no other connections. Throws `DeadlineError` with the differences.
- * See `inspectMembership` for `knocks`.
+ * See `inspectMembership` for `probeRefusals`.
  */
-export function verifyMembership(cluster: Cluster, knocks = true): Promise<MembershipFacts> {
-  return awaitVerified(cluster, knocks).catch(async (error) => {
+export function verifyMembership(cluster: Cluster, probeRefusals = true): Promise<MembershipFacts> {
+  return awaitVerified(cluster, probeRefusals).catch(async (error) => {
     throw await explainFailure(cluster, await withSplitAdvice(cluster, error));
   });
 }
@@ -51,10 +51,10 @@ export async function verifyFirstStart(cluster: KubeCluster): Promise<Membership
   });
 }
 
-async function awaitVerified(cluster: Cluster, knocks: boolean): Promise<MembershipFacts> {
+async function awaitVerified(cluster: Cluster, probeRefusals: boolean): Promise<MembershipFacts> {
   const look = async () => {
     cluster.forgetCredentials();
-    const { reasons: all, facts, changed, stamped, isCorrupt } = await inspectMembership(cluster, knocks);
+    const { reasons: all, facts, changed, stamped, isCorrupt } = await inspectMembership(cluster, probeRefusals);
     const reasons = all.filter((reason) => reason !== stamped);
     if (isCorrupt) throw new FatalError("ETCD_DATA_CORRUPT", reasons.join("; "));
     if (changed !== undefined) throw new FatalError("ETCD_CHANGED_EXTERNALLY", changed);
@@ -91,10 +91,10 @@ function outdated(pod: LivePod, workload: LiveWorkload): string {
 }
 
 /**
- * `knocks` says whether to try the connections that members must refuse. The result depends on their flags, so it
+ * `probeRefusals` says whether to try the connections that members must refuse. The result depends on their flags, so it
  * cannot change while they run the template with which they were verified.
  */
-export async function inspectMembership(cluster: Cluster, knocks = true): Promise<Inspection> {
+export async function inspectMembership(cluster: Cluster, probeRefusals = true): Promise<Inspection> {
   const { spec } = cluster;
   cluster.prefetchCredentials();
   const verdict = await readHealth(cluster);
@@ -121,7 +121,7 @@ export async function inspectMembership(cluster: Cluster, knocks = true): Promis
       ({ name, id }) => `${name || id}: is in the member list, but ${keyName("replicas")} is ${spec.replicas}`,
     ),
   );
-  const access = knocks ? await Promise.all(pods.map((pod) => checkAccess(cluster, pod))) : [];
+  const access = probeRefusals ? await Promise.all(pods.map((pod) => checkAccess(cluster, pod))) : [];
   reasons.push(...access.flat());
   const members = verdict.members
     .filter((member) => ordinalOf(spec, member) !== undefined)

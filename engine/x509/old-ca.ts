@@ -4,12 +4,12 @@ import { isAccepted } from "./chain";
 
 /**
  * The warning for a CA rotation that revokes nothing. Empty if members will reject all of these certificates from the
- * old CA. `settled`: the CAs that remain trusted, as PEM.
+ * old CA. `finalCas`: the CAs that remain trusted, as PEM.
  */
-export function oldCaWarnings(leaves: string[], settled: string, now: number): string[] {
-  const leaf = leaves.find((each) => isAccepted(each, [settled], now));
+export function oldCaWarnings(leaves: string[], finalCas: string, now: number): string[] {
+  const leaf = leaves.find((each) => isAccepted(each, [finalCas], now));
   if (leaf === undefined) return [];
-  const [anchor] = anchorsOf(leaf, settled);
+  const [anchor] = anchorsOf(leaf, finalCas);
   const trusted = anchor ? inOneLine(anchor.subject) : "its key";
   return [
     `certificates of the old CA still work after this change, because members keep trusting ${trusted}. To revoke them, see docs/security.md, A stolen key`,

@@ -26,7 +26,7 @@ import type { MemberCall } from "./client";
 import { EtcdError, isDenial } from "./error";
 import { forwardsToLeader } from "./forwarding";
 import { idIn, publicStatusIn, storageIn, versionsIn } from "./metrics";
-import { Pages } from "./pages";
+import { MetricsClient } from "./metrics-client";
 import { PeerHistory, roundTripsIn } from "./peers";
 import { probeMember } from "./probe";
 import { registeredUrls } from "./registered-urls";
@@ -56,21 +56,21 @@ export class EtcdAdapter implements EtcdPort {
   readonly #port: number;
   #tokens = new Tokens();
   #channels: Channels;
-  #pages: Pages;
+  #metrics: MetricsClient;
   #memory: Memory | undefined;
   readonly #peers = new Map<string, PeerHistory>();
 
   constructor(transport: Transport, options: EtcdAdapterOptions = {}) {
     this.#transport = transport;
     this.#port = options.clientPort ?? CLIENT_PORT;
-    this.#pages = new Pages(transport);
+    this.#metrics = new MetricsClient(transport);
     this.#channels = new Channels(transport, this.#port);
   }
 
   /** An adapter that shares the connections and caches reads, except `status`, which callers poll to see progress. */
   remembering(memory: Memory): EtcdAdapter {
     const adapter = new EtcdAdapter(this.#transport, { clientPort: this.#port });
-    [adapter.#tokens, adapter.#channels, adapter.#pages] = [this.#tokens, this.#channels, this.#pages];
+    [adapter.#tokens, adapter.#channels, adapter.#metrics] = [this.#tokens, this.#channels, this.#metrics];
     adapter.#memory = memory;
     return adapter;
   }
@@ -279,7 +279,7 @@ export class EtcdAdapter implements EtcdPort {
 
   #page(pod: PodAddress, path: string, deadlineMs: number): Promise<string> {
     return this.#ask([path, pod.namespace, pod.pod, pod.uid], () =>
-      this.#pages.read(pod, path, this.#allowed(deadlineMs)),
+      this.#metrics.read(pod, path, this.#allowed(deadlineMs)),
     );
   }
 

@@ -39,10 +39,10 @@ export const prepareNewCluster: KubeAction<Trust | undefined> = {
   readOnly: "plan",
   plan: async () => ({}),
 
-  async run(running, settled) {
+  async run(running, finalCas) {
     const { cluster, previous, journal } = running;
     await beginBootstrap(cluster, previous !== undefined);
-    if (cluster.spec.tls && settled?.pem) await writeBundle(cluster, settled.pem);
+    if (cluster.spec.tls && finalCas?.pem) await writeBundle(cluster, finalCas.pem);
     running.forget();
     const { ledger } = await running.reviewRequests(EVERY_REQUEST);
     if ((await recordFirstRestore(cluster, ledger, journal)) || cluster.spec.migrate) await createStopped(running);

@@ -60,7 +60,7 @@ function engineConnects(leaf: Leaf, caBundle: string): Promise<boolean> {
 async function passes(to: Pki, from?: Pki): Promise<boolean> {
   const leaf = { path: "leaf", material: to.leaf };
   const live = from && { bundle: union(from.cas), server: async () => from.leaf };
-  const change: TrustChange = { casPath: "ca", settled: to.cas, leaves: { server: leaf, client: leaf }, live };
+  const change: TrustChange = { casPath: "ca", finalCas: to.cas, leaves: { server: leaf, client: leaf }, live };
   return (await connectionProblems(nodeTls, change)).length === 0;
 }
 

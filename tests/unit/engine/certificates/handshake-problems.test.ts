@@ -2,7 +2,7 @@ import { connectionProblems } from "../../../../engine/certificates/connectable"
 import { authority } from "../../../simulation/world/leaves";
 
 const [old, next] = ["a", "b"].map((name) => authority(name).certificate);
-const change = { casPath: "etcd:tls.trustedCAs", settled: next, leaves: {} };
+const change = { casPath: "etcd:tls.trustedCAs", finalCas: next, leaves: {} };
 const material = { certificate: old, key: "" };
 
 test.each(["client", "server"])("a refused %s certificate is reported under the only key that is known", async (of) => {

@@ -199,12 +199,12 @@ describe("the wait for cert-manager reports a Certificate that is", () => {
 });
 
 describe("certificates that cert-manager does not issue", () => {
-  async function demanded(change: (scenario: Scenario) => void, settled?: string): Promise<string> {
+  async function demanded(change: (scenario: Scenario) => void, finalCas?: string): Promise<string> {
     const spec = ownCaSpec();
     const scenario = await Scenario.settled(spec);
     change(scenario);
     return scenario.faults
-      .run((ports) => assertCertificates(new Cluster(ports, spec), settled))
+      .run((ports) => assertCertificates(new Cluster(ports, spec), finalCas))
       .then(
         () => "all exist",
         (error: Error) => error.message,

@@ -46,7 +46,7 @@ describe("unused placeholders", () => {
   test("are a step of the next update", async () => {
     const scenario = await withPlaceholders();
     const spec = tlsSpec();
-    const request = { spec, owner: OWNER, settled: scenario.state.trust!.settled };
+    const request = { spec, owner: OWNER, finalCas: scenario.state.trust!.settled };
     const { plan } = await scenario.faults.run((ports) => previewRollout(ports, request, spec));
     expect(plan).toEqual(["delete the Secrets that an earlier update made and no member needs"]);
     const { steps } = await scenario.faults.run((ports) => runRollout(ports, request, spec));

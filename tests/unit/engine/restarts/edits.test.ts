@@ -5,7 +5,7 @@ import { OWNER, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 
 const tls = tlsSpec(3);
 
-const request = (scenario: Scenario) => ({ spec: tls, owner: OWNER, settled: scenario.state.trust!.settled });
+const request = (scenario: Scenario) => ({ spec: tls, owner: OWNER, finalCas: scenario.state.trust!.settled });
 
 /** Edits the image in the template, and recreates every pod from it. */
 function editAndRoll({ world }: Scenario): void {

@@ -196,8 +196,8 @@ describe("notes", () => {
 describe("a preview without the spec of the last update", () => {
   const preview = async (from: string, to: EtcdSpec) => {
     const scenario = await Scenario.settled(tlsSpec(3, { version: from }));
-    const settled = scenario.state.trust!.settled;
-    return scenario.faults.run((ports: Ports) => previewRollout(ports, { spec: to, owner: OWNER, settled }));
+    const finalCas = scenario.state.trust!.settled;
+    return scenario.faults.run((ports: Ports) => previewRollout(ports, { spec: to, owner: OWNER, finalCas }));
   };
 
   test("asks the members, and refuses a change over two minor releases", async () => {

@@ -21,8 +21,8 @@ const leaves = ({ world }: Scenario) => [...world.certManager.secrets.values()].
 
 /** Updates only the Rollout resource, as `pulumi up --target` does. */
 function walkAlone(scenario: Scenario, spec = rotated) {
-  const { settled } = scenario.state.trust!;
-  return scenario.faults.run((ports) => runRollout(ports, { spec, owner: OWNER, settled }, before));
+  const finalCas = scenario.state.trust!.settled;
+  return scenario.faults.run((ports) => runRollout(ports, { spec, owner: OWNER, finalCas }, before));
 }
 
 describe("an issuer that does not show its CA, and now signs with another one,", () => {

@@ -17,8 +17,8 @@ const hours = (from: number, to: number): IssueOptions => ({
 });
 
 describe("a leaf that cert-manager keeps", () => {
-  const stale = (asked: typeof withoutDuration, options: IssueOptions, from = ca, settled = ca.certificate) =>
-    staleness({ ...from.issue("db", { names: asked, ...options }) }, asked, settled, now);
+  const stale = (asked: typeof withoutDuration, options: IssueOptions, from = ca, finalCas = ca.certificate) =>
+    staleness({ ...from.issue("db", { names: asked, ...options }) }, asked, finalCas, now);
 
   test.each<[string, () => string | undefined, string | undefined]>([
     ["matches the spec", () => stale(withoutDuration, hours(-1, 2159)), undefined],

@@ -82,7 +82,7 @@ test("a missing root is a warning until the change is done, or the root is added
 test("so is the removal of the root, also if only the issuer's CA is known", () => {
   const live = { bundle: root.certificate + middle.certificate, server: async () => undefined };
   expect(
-    rootWarnings({ casPath: "ca", settled: middle.certificate, leaves: {}, live }, middle.certificate),
+    rootWarnings({ casPath: "ca", finalCas: middle.certificate, leaves: {}, live }, middle.certificate),
   ).toHaveLength(1);
 });
 

@@ -99,7 +99,7 @@ describe("this machine's wall clock", () => {
         scenario.world.clockOffset = offset;
         return ports.kube.evict(...args);
       };
-      const request = { spec: restart, owner: OWNER, settled: scenario.state.trust!.settled };
+      const request = { spec: restart, owner: OWNER, finalCas: scenario.state.trust!.settled };
       return runRollout({ ...ports, kube: { ...ports.kube, evict } }, request, tls);
     });
     expect(durationMs).toBeGreaterThan(0);

@@ -49,7 +49,7 @@ describe("when no member answers", () => {
     for (const pod of world.pods) world.crashContainer(pod);
   };
   const preview = (scenario: Scenario, spec: EtcdSpec, previous: EtcdSpec) => {
-    const request = { spec, owner: OWNER, settled: scenario.state.trust!.settled };
+    const request = { spec, owner: OWNER, finalCas: scenario.state.trust!.settled };
     return scenario.faults.run((ports) => previewRollout(ports, request, previous));
   };
 
@@ -71,7 +71,7 @@ describe("when no member answers", () => {
     crash(scenario);
     const { plan } = await preview(scenario, before, before);
     expect(plan).toEqual(["ask the members for their etcd version, which none reports now"]);
-    const request = { spec: before, owner: OWNER, settled: scenario.state.trust!.settled };
+    const request = { spec: before, owner: OWNER, finalCas: scenario.state.trust!.settled };
     const { steps } = await scenario.faults.run((ports) => runRollout(ports, request, before));
     expect(steps.slice(-2)).toEqual(["cancel the downgrade to etcd 3.6", "wait until the cluster speaks etcd 3.7"]);
     expect(versions.downgradeTo).toBeUndefined();

@@ -91,9 +91,9 @@ describe("in addition to Pulumi's own resources, an update handles", () => {
     const name = certificateName(tls, "peer");
     scenario.world.certManager.delete(name);
     const { settled: ca } = scenario.state.trust!;
-    const preview = await scenario.faults.run((ports) => previewRollout(ports, request(tls, { settled: ca }), tls));
+    const preview = await scenario.faults.run((ports) => previewRollout(ports, request(tls, { finalCas: ca }), tls));
     expect(preview.plan).toContain(`restore Certificate ${name}`);
-    const { steps } = await scenario.faults.run((ports) => runRollout(ports, request(tls, { settled: ca }), tls));
+    const { steps } = await scenario.faults.run((ports) => runRollout(ports, request(tls, { finalCas: ca }), tls));
     expect(steps).toContain(`restore Certificate ${name}`);
     expect(scenario.world.certManager.certificates.has(name)).toBe(true);
     scenario.verify();
@@ -330,7 +330,7 @@ describe("a walk that is stopped", () => {
 
 test("widening the trust bundle to the same CAs again does nothing", async () => {
   const scenario = await Scenario.settled(tls);
-  const { steps, caBundle, settled: ca } = await scenario.faults.run((ports) => extendTrust(ports, request(tls)));
+  const { steps, caBundle, finalCas: ca } = await scenario.faults.run((ports) => extendTrust(ports, request(tls)));
   expect(steps).toEqual(["ask Issuer ca-a for its CA"]);
   expect(caBundle).toBe(ca);
 });

@@ -1,6 +1,6 @@
 import { Duplex } from "node:stream";
 import { setImmediate as tick } from "node:timers/promises";
-import { Pages } from "../../../../engine/adapters/etcd/pages";
+import { MetricsClient } from "../../../../engine/adapters/etcd/metrics-client";
 
 test("a kept connection that the member has closed gets no request, although it is still writable, as with SSH", async () => {
   const connections = [];
@@ -16,8 +16,8 @@ test("a kept connection that the member has closed gets no request, although it 
     connections.push(Object.assign(connection, { requests: 0 }));
     return connection;
   };
-  const pages = new Pages({ connect });
-  const read = () => pages.read({ namespace: "db", pod: "etcd-0", host: "etcd-0", uid: "1" }, "/metrics", 1000);
+  const client = new MetricsClient({ connect });
+  const read = () => client.read({ namespace: "db", pod: "etcd-0", host: "etcd-0", uid: "1" }, "/metrics", 1000);
   expect([await read(), await read()]).toEqual(["ok", "ok"]);
   connections[0].push(null);
   await tick();

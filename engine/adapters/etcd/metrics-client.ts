@@ -7,8 +7,8 @@ import { get } from "./http";
 
 const IDLE_MS = 20_000;
 
-/** The members' metrics ports. They answer without TLS, even before a member knows a leader. */
-export class Pages {
+/** Reads the members' metrics ports, which answer without TLS, even before a member knows a leader. */
+export class MetricsClient {
   readonly #idle = new Map<string, { stream: Duplex; timer: NodeJS.Timeout }>();
 
   constructor(private readonly transport: Transport) {}

@@ -26,7 +26,7 @@ stage to the lock file, waits until that is applied, and restarts the members on
                 $ETCD_CHANGE describes the stage. Default: you are asked to do that
   --preview     only show the plan
   --expect-no-changes
-                with --preview: exit with code 1 if there is anything to do
+                with --preview: exit with code 1 if there is anything to do, or an outage is near
   -y, --yes     do not ask for confirmation
   --timeout     how long to wait for a stage to be applied, such as 30m. Default: no limit
   --write-lock  write the lock file from the cluster if it is missing, damaged or out of date
@@ -75,7 +75,8 @@ async function updateCluster(args: string[], streams: Streams): Promise<void> {
       writesLock: values["write-lock"],
       startsEmpty: values["start-empty"],
     });
-    if (hasWork && values["expect-no-changes"]) throw new UserError("The cluster has changes, but none were expected");
+    if (hasWork && values["expect-no-changes"])
+      throw new UserError("The cluster has changes or an outage is near, but no changes were expected");
     if (!hasWork) terminal.plan(["No changes."]);
   } catch (error) {
     if (error instanceof UserError) throw error;

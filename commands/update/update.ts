@@ -33,7 +33,10 @@ export interface UpdateOptions {
   startsEmpty?: boolean | undefined;
 }
 
-/** Shows the plan for one cluster, asks for confirmation, and applies it. Returns whether there was anything to do. */
+/**
+ * Shows the plan for one cluster, asks for confirmation, and applies it. Returns whether there was anything to do. As in
+ * Pulumi, an outage that is near counts, too.
+ */
 export async function update(
   ports: UpdatePorts,
   operator: Operator,
@@ -58,7 +61,7 @@ export async function update(
   const start = isBehind ? await catchUp(ports, operator, spec, found) : found;
   const asked = { spec, owner: GITOPS, startsEmpty, earlier: start.stored ? [] : requestsOf(start.lock) };
   const plan = await showPlan(ports, asked, start, isReadOnly);
-  if (isPreview) return plan.hasWork;
+  if (isPreview) return plan.hasWork || plan.outages.length > 0;
   const { outages, due } = plan.hasWork
     ? await carryOut(ports, operator, asked, start, hasOther ? undefined : plan)
     : { ...plan, due: undefined };

@@ -22,7 +22,10 @@ const supplied = (terms) => async (driver) => {
 
 const LATE = { age: 87 };
 
-/** `says`: what the job must print. `exit`: how it ends, by default with 0. `notOnHosts`: why hosts have no such case. */
+/**
+ * `says`: what the job must print. `exit`: how it ends, by default with 0. `notOnHosts`: why hosts have no such case.
+ * `isIdle`: whether the preview passes with `--expect-no-changes`.
+ */
 const SITUATIONS = {
   "nothing to do": { before: supplied({}), config: TLS, says: /stay trusted until 20\d\d/ },
   "a setting changes": { before: supplied({}), config: { ...TLS, ...QUOTA }, says: /Plan: 1 rolling restart/ },
@@ -117,6 +120,7 @@ const SITUATIONS = {
     config: {},
     options: { isPreview: true },
     says: /^(?!.*db-\d)/s,
+    isIdle: true,
   },
   "the issuer is down": {
     notOnHosts: "they have no issuer",
@@ -127,6 +131,23 @@ const SITUATIONS = {
     config: ISSUED,
     says: /error: .*No certificate is renewed/,
     exit: "ETCD_OUTAGE_NEAR",
+  },
+  "the issuer was deleted, in a preview": {
+    notOnHosts: "they have no issuer",
+    async before(driver) {
+      await driver.job(ISSUED);
+      driver.world.certManager.issuers.delete("Issuer/ca-a");
+    },
+    config: ISSUED,
+    options: { isPreview: true },
+    says: /warning: .*No certificate is renewed/,
+  },
+  "certificates can still be renewed in time, in a preview": {
+    before: supplied({ age: 10, lifetime: 20 }),
+    config: TLS,
+    options: { isPreview: true },
+    says: /warning: .* Run an update before that/,
+    isIdle: true,
   },
   "an application cannot be restarted, and another one is due": {
     notOnHosts: "an update restarts no application there",
@@ -217,25 +238,26 @@ async function outcome(Driver, { before, config, options }) {
   await before?.(driver);
   const seen = await driver.job(config, options);
   driver.scenario.verify();
-  return { text: printed(seen), exit: seen.exit };
+  return { text: printed(seen), exit: seen.exit, hasChanges: seen.hasChanges };
 }
 
 describe.each(Object.entries(SITUATIONS))("%s", (_, situation) => {
-  const { says, exit = 0, notOnHosts } = situation;
+  const { says, exit = 0, notOnHosts, options, isIdle } = situation;
+  const expected = { text: expect.stringMatching(says), exit, hasChanges: options?.isPreview && !isIdle };
   let pulumi = {};
   beforeAll(async () => {
     pulumi = await outcome(PulumiDriver, situation);
   });
 
-  test("Pulumi", () => expect(pulumi).toEqual({ text: expect.stringMatching(says), exit }));
+  test("Pulumi", () => expect(pulumi).toEqual(expected));
 
   test.each([["command", CommandDriver], ...(notOnHosts ? [] : [["hosts", HostsDriver]])])(
     "%s",
     async (name, Driver) => {
       const other = await outcome(Driver, situation);
-      expect(other).toEqual({ text: expect.stringMatching(says), exit });
-      const [expected, actual] = withoutDifferences(name, [pulumi.text, other.text]);
-      expect(actual).toBe(expected);
+      expect(other).toEqual(expected);
+      const [wanted, actual] = withoutDifferences(name, [pulumi.text, other.text]);
+      expect(actual).toBe(wanted);
     },
   );
 });

@@ -10,7 +10,8 @@ import { BEGINNING } from "./timeline";
 
 /*
  * The three ways to run an update, behind one interface. `job` is a preview followed by an update, and returns what its
- * user sees. `tls: SUPPLIED` stands for certificates from elsewhere, which `supply` writes.
+ * user sees. `tls: SUPPLIED` stands for certificates from elsewhere, which `supply` writes. `hasChanges`: whether
+ * a preview fails with `--expect-no-changes`.
  */
 
 /** The simulated hosts have this release. */
@@ -34,7 +35,7 @@ function certificatesFor(spec, { ca = "corp", caAge = 100, age = 0, lifetime = 9
   return { ca: signer.certificate, leaves: Object.fromEntries(leaves) };
 }
 
-const codeIn = (error) => /^ETCD_\w+/.exec(error.printed ?? failureText(error))[0];
+const codeIn = (error) => /^ETCD_\w+/.exec(error.printed ?? failureText(error))?.[0] ?? error.name;
 
 class OnKubernetes {
   get world() {
@@ -57,9 +58,9 @@ class OnKubernetes {
 async function pulumiJob(world, { preview: runPreview, update, outputs }) {
   const [startedAt, seen] = [world.now(), { plan: [], warnings: [], errors: [], exit: 0 }];
   try {
-    const { notes, warnings } = await runPreview();
+    const { notes, warnings, changed } = await runPreview();
     Object.assign(seen, { plan: notes.filter((line) => !warnings.includes(line)), warnings });
-    if (!update) return seen;
+    if (!update) return { ...seen, hasChanges: changed.length > 0 };
     seen.warnings.push(...(await update()).warnings);
     const { at = 0, lines } = outputs().outages ?? {};
     return at >= startedAt ? { ...seen, errors: lines, exit: "ETCD_OUTAGE_NEAR" } : seen;
@@ -95,14 +96,20 @@ export class CommandDriver extends OnKubernetes {
   }
 
   async job(config, options) {
-    const failure = await this.scenario.update({ ...VERSION, ...config }, options).then(
-      () => undefined,
-      (error) => error,
+    const { failure, hasChanges } = await this.scenario.update({ ...VERSION, ...config }, options).then(
+      (isDue) => (options?.isPreview ? { hasChanges: isDue } : {}),
+      (failure) => ({ failure }),
     );
     const { lines, warnings } = this.scenario;
     const shown = lines.includes("Updating:") ? lines.slice(0, lines.indexOf("Updating:")) : lines;
     const plan = shown.filter((line) => !warnings.includes(line));
-    return { plan, warnings, errors: failure?.message.split("\n") ?? [], exit: failure ? codeIn(failure) : 0 };
+    return {
+      plan,
+      warnings,
+      errors: failure?.message.split("\n") ?? [],
+      exit: failure ? codeIn(failure) : 0,
+      hasChanges,
+    };
   }
 }
 
@@ -143,7 +150,7 @@ export class HostsDriver {
       this.scenario.faults.run(spec, undefined, async (ports) => {
         const run = new Deployment(ports, this.state, dryRun);
         await run.declare("hosts", inputs);
-        return { notes: run.lines, warnings: run.warnings };
+        return { notes: run.lines, warnings: run.warnings, changed: [...run.changed.keys()] };
       });
     const outputs = () => this.state.outputs("hosts");
     return pulumiJob(this.world, { preview: deploy(true), update: !isPreview && deploy(false), outputs });

@@ -88,7 +88,7 @@ export class GitOpsStory extends Scenario {
   }
 
   get ca() {
-    return this.world.certManager.issuers.get(`Issuer/${this.issuer}`).authority.certificate;
+    return this.world.certManager.issuers.get(`Issuer/${this.issuer}`)?.authority.certificate;
   }
 
   unlocked(config, isNew = false) {

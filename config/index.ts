@@ -97,6 +97,7 @@ export {
   CLUSTER_RESOURCE_NAMESPACE,
   hostSans,
   issuerRefOf,
+  ownIssuerName,
   ownIssuerOf,
   type ParsedConfig,
   type ParsedHosts,

@@ -1,8 +1,9 @@
 import { type ConfigProblem, problem } from "../problems";
 import { allowedNameProblems, electionKey, electionTimes } from "../rules";
+import { same } from "../same";
 import { certificateOf, certificateSource, leafPath, ownCertificates } from "../source";
 import { keyName, terms } from "../terms";
-import type { EtcdSpec } from "../types";
+import type { EtcdSpec, IssuerRef } from "../types";
 import { jumpProblem, minorOf } from "../versions";
 import { configKey } from "./diff";
 import { hostListProblems } from "./hosts";
@@ -49,6 +50,7 @@ export function* refusals(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[])
   yield* mixedAllowedNames(old, next);
   yield* keptKeys(old, next);
   yield* keptSecrets(old, next);
+  yield* deletedIssuer(old, next);
 }
 
 /** Problems with objects other than the members. They also apply to a cluster that has never formed. */
@@ -193,4 +195,22 @@ function* keptSecrets(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProblem> {
     const rule = `must change together with the source of certificates (${keyName("tls")}.${sourceKey(old)} before, ${keyName("tls")}.${sourceKey(next)} now), because the old source writes to this Secret until the update ends`;
     yield problem(`${leafPath(alias)}.secretName`, secretName, rule, "Choose another name, or remove the key");
   }
+}
+
+/** The issuer of `tls.issuer` is deleted with the key of its CA, whatever else refers to it. */
+function* deletedIssuer({ tls: old }: EtcdSpec, { tls: next }: EtcdSpec): Iterable<ConfigProblem> {
+  if (!old?.issuer || !next || old.issuer.generation === next.issuer?.generation) return;
+  const references: [path: string, ref: IssuerRef | undefined][] = [
+    ["tls.issuerRef", next.issuerRef],
+    ["tls.issuer.issuerRef", next.issuer?.issuerRef],
+    ...ownCertificates(next).map(({ alias, issuerRef }): [string, IssuerRef | undefined] => [
+      `${leafPath(alias)}.issuerRef`,
+      issuerRef,
+    ]),
+  ];
+  const [path] = references.find(([, ref]) => same(ref, old.issuerRef)) ?? [];
+  if (path === undefined) return;
+  const rule = `must not be the issuer that ${keyName("tls.issuer")} has created, because the update deletes it with the key of its CA`;
+  const fix = `Keep ${keyName("tls.issuer")} as it was, or name another issuer`;
+  yield problem(`${path}.name`, old.issuerRef!.name, rule, fix);
 }

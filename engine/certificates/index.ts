@@ -8,6 +8,7 @@ export {
 export { differs, withServedCa, writeOwnLeaf } from "./leaf-secret";
 export { lifetimeFault } from "./lifetime";
 export { LONGEST_CLOCK_WAIT_MS } from "./own-clock";
+export { isOwnSecret, secretsOf } from "./own-secrets";
 export { ownIssuedSecrets } from "./owners";
 export {
   canUsePlaceholders,

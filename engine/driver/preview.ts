@@ -9,7 +9,7 @@ import {
   same,
   terms,
 } from "../../config";
-import { claimSecret } from "../certificates";
+import { claimSecret, secretsOf } from "../certificates";
 import { ownIssuerProblems } from "../checks";
 import { Cluster, early, type KubeCluster, refuse } from "../cluster";
 import { tolerate } from "../ports";
@@ -31,7 +31,7 @@ import { assumedTrust, type FirstHalf, previewFirstHalf, previewSecondHalf, type
 import { reportPlan } from "./plan";
 import { type DriverPorts, viewOf } from "./ports";
 import { renewalsOf } from "./renewals";
-import { previousOf, rebuilding, secretsOf, type WholeRequest } from "./state";
+import { previousOf, rebuilding, type WholeRequest } from "./state";
 import { reportStatus } from "./status";
 
 interface PreviewRequest extends WholeRequest {

@@ -1,6 +1,6 @@
 import { bundleCopyName, maintainsUsers } from "../../config";
 import type { KubeObject } from "../../manifests";
-import { type CertificateSecret, releaseIssuedSecret, releaseTrustBundle } from "../certificates";
+import { type CertificateSecret, releaseIssuedSecret, releaseTrustBundle, secretsOf } from "../certificates";
 import { awaitOwnIssuer } from "../checks";
 import { Cluster, type KubeCluster, type UpdateRecord } from "../cluster";
 import { copyGiven } from "../sources";
@@ -19,7 +19,7 @@ import { type Finish, finishUpdate } from "./finish";
 import { type FirstHalf, previewFirstHalf, previewSecondHalf } from "./halves";
 import { type DriverPorts, viewOf } from "./ports";
 import type { UpdatePlan } from "./preview";
-import { type AskedUpdate, previousOf, rebuilding, secretsOf, type UpdateState, type WholeRequest } from "./state";
+import { type AskedUpdate, previousOf, rebuilding, type UpdateState, type WholeRequest } from "./state";
 
 /** Does what Pulumi does around the engine: keeps the state, and applies the objects that the engine does not write. */
 export interface Applier {

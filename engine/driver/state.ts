@@ -1,4 +1,4 @@
-import { certificateName, type EtcdSpec, issuerName, ownCertificates, ownIssuerOf, type TlsSpec } from "../../config";
+import type { EtcdSpec, TlsSpec } from "../../config";
 import type { CertificateSecret } from "../certificates";
 import type { Rebuild, RebuildRequest, TrustFacts } from "../update";
 import type { SecretVersions } from "../users";
@@ -43,17 +43,4 @@ export function rebuilding<Request extends WholeRequest>(request: Request, rebui
 
 export function previousOf({ state, isNew }: WholeRequest): EtcdSpec | undefined {
   return isNew ? undefined : state.finished;
-}
-
-/** The Secrets of the certificates, and that of the CA. */
-export function secretsOf(spec: EtcdSpec): CertificateSecret[] {
-  const { namespace } = spec;
-  const issuer = ownIssuerOf(spec);
-  const ca = issuer ? [{ namespace, secretName: issuerName(issuer), certificateName: issuerName(issuer) }] : [];
-  const leaves = ownCertificates(spec.tls).map(({ alias, secretName }) => ({
-    namespace,
-    secretName,
-    certificateName: certificateName(spec, alias),
-  }));
-  return [...leaves, ...ca];
 }

@@ -1,9 +1,10 @@
 import { type Alias, type CodedProblem, certificateName, certificateOf, type EtcdSpec, keyName } from "../../config";
-import { clusterLabels, type KubeObject } from "../../manifests";
-import { checkMaterial, leafFault, purposesIn, withServedCa } from "../certificates";
+import type { KubeObject } from "../../manifests";
+import { checkMaterial, isOwnSecret, leafFault, purposesIn, withServedCa } from "../certificates";
 import { FatalError, type KubeCluster, readBundle, readTrustedCas, refuse } from "../cluster";
 import type { LeafSecret, SecretMaterial } from "../ports";
 import { givenFiles, isIncomplete } from "./given-files";
+import { checkTrustedSecrets } from "./trusted-secrets";
 
 const LAYOUT = "tls.crt, tls.key and ca.crt, the layout of cert-manager's Secrets";
 
@@ -14,13 +15,14 @@ function given(spec: EtcdSpec): { alias: Alias; secretName: string }[] {
 }
 
 /** All problems of the Secrets in `tls.secrets`. */
-export async function checkGivenSecrets(cluster: KubeCluster): Promise<CodedProblem[]> {
+export async function checkGivenSecrets(cluster: KubeCluster, previous?: EtcdSpec): Promise<CodedProblem[]> {
   const { spec } = cluster;
   const trusted = (await readTrustedCas(cluster)).join("\n");
   const found = await Promise.all(
     given(spec).map(async ({ alias, secretName }) => {
       const secret = await cluster.get("v1", "Secret", secretName);
-      const wrong = isOurs(secret, spec) ? OURS : wrongWith(secret, alias, spec, trusted, cluster.ports.clock.now());
+      const isOurs = secret !== undefined && isOwnSecret(secret, spec, previous);
+      const wrong = isOurs ? OURS : wrongWith(secret, alias, spec, trusted, cluster.ports.clock.now());
       if (!wrong) return [];
       const label = `Secret ${spec.namespace}/${secretName}`;
       const problem: CodedProblem = {
@@ -36,21 +38,17 @@ export async function checkGivenSecrets(cluster: KubeCluster): Promise<CodedProb
   return found.flat();
 }
 
-/** Like `checkGivenSecrets`, but throws `Refusal`. */
-export async function assertGivenSecrets(cluster: KubeCluster): Promise<void> {
-  refuse(await checkGivenSecrets(cluster));
+/** Throws `Refusal` if a Secret in `tls.secrets` or `tls.trustedCAs` cannot be used. */
+export async function assertGivenSecrets(cluster: KubeCluster, previous: EtcdSpec | undefined): Promise<void> {
+  refuse((await Promise.all([checkGivenSecrets(cluster, previous), checkTrustedSecrets(cluster, previous)])).flat());
 }
 
 type Wrong = [rule: string, fix: string];
 
 const OURS: Wrong = [
-  "was created by this stack itself, and is deleted with its source of certificates",
-  "Name a Secret that somebody else maintains, for example a copy under another name",
+  "was created by this stack itself or has its labels, so an update may delete it",
+  "Copy only its data (no labels, annotations or owner references) into a Secret with another name, and name that one. You must then renew that certificate yourself",
 ];
-
-function isOurs(secret: KubeObject | undefined, cluster: EtcdSpec): boolean {
-  return Object.entries(clusterLabels(cluster)).every(([label, value]) => secret?.metadata.labels?.[label] === value);
-}
 
 function wrongWith(
   secret: KubeObject | undefined,

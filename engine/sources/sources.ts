@@ -59,7 +59,7 @@ const ownCa: CertificateSource = {
 /** Copies of Secrets that somebody else maintains. */
 const givenSecrets: CertificateSource = {
   ...written,
-  problems: (cluster) => checkGivenSecrets(cluster),
+  problems: checkGivenSecrets,
   cas: givenCas,
 };
 

@@ -57,7 +57,7 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
   const begun = early(planAhead(ports, request, request.previous));
   const outages = early(toleratedOutages(cluster));
   await assertPermissions(cluster);
-  await assertGivenSecrets(cluster);
+  await assertGivenSecrets(cluster, request.previous);
   const { planner, attempt } = await begun;
   const { previous } = planner;
   const { observation, bundle } = await planner.live();
@@ -112,7 +112,7 @@ export function extendTrust(ports: KubePorts, request: TrustRequest): Promise<Tr
 async function runFirstHalf(execution: Execution, request: TrustRequest): Promise<TrustOutcome> {
   const { cluster, journal } = execution;
   await awaitAddedPodObjects(cluster, false);
-  await assertGivenSecrets(cluster as KubeCluster);
+  await assertGivenSecrets(cluster as KubeCluster, request.previous);
   await relabelKeptObjects(execution);
   await noteStaleTokens(cluster as KubeCluster, request.staleTokens);
   const finalCas = (await beforeCertificates(execution))!.pem!;

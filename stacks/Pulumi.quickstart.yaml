@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../config/schema.json
-# The README's quick start: three small members, which keep serving while you add TLS.
+# For a first run from a clone (docs/install.md): three small members, which keep serving while you add TLS.
 config:
   etcd:defaults: 2
   etcd:name: etcd

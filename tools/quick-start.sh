@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Takes the README's quick start and a new CA through a cluster with cert-manager, and removes what it has created.
+# Takes the quickstart stack of docs/install.md and a new CA through a cluster with cert-manager, and removes what it has created.
 # It uses the pulumi and kubectl on PATH, and leaves the clone and your Pulumi login alone.
 set -euo pipefail
 

@@ -32,7 +32,7 @@ describeOnCluster("three members in a program that declares its own Secrets", ()
   const options = { name: "own-secrets", replicas: 3, issuerKind: "Issuer", program: PROGRAM } as const;
   const { step, current } = onScenario(options, (scenario) => {
     scenario.user = ROOT;
-    // As docs/clients.md says for clients with a password, which these need while there is no TLS.
+    // As docs/reference/client-libraries.md says for clients with a password, which these need while there is no TLS.
     return scenario.stack.set({ "shop:season": "spring", "etcd:extraArgs": JSON.stringify({ "bcrypt-cost": "4" }) });
   });
   const identities = (...further: string[]): Promise<string[]> =>

@@ -10,7 +10,7 @@ import { underLoad } from "./harness/operations/under-load";
 import { takeShippedConfig } from "./harness/program/shipped-stack";
 import { CA_RESTARTS } from "./harness/program/step-pattern";
 
-/** Its name in etcd and in `tls.clients`. It is set up like Patroni in docs/clients.md. */
+/** Its name in etcd and in `tls.clients`. It is set up like Patroni in docs/reference/client-libraries.md. */
 const GATEWAY = { name: "gateway", password: "3f9c1e7a5b2d8c4f6e0a9b1d" };
 
 describeOnCluster("the production stack, with gRPC and HTTP clients", describeProduction, withoutRclone);

@@ -25,7 +25,7 @@ describeOnCluster("README's program, in a project with the package installed by 
   step(
     "can be installed, and compiles",
     async () => {
-      const program = readmeBlock("### In your own Pulumi program", "ts").replace("replicas: 3,", small());
+      const program = readmeBlock("## Quick start", "ts").replace("replicas: 3,", small());
       project = await Project.create({ main: "index.ts", program, packageManager: "npm" });
       expect(await project.typeErrors()).toBe("");
       await project.pulumi("stack", "init", "pets");

@@ -15,7 +15,7 @@ export async function fetchClientLibraries(): Promise<string> {
   const missing = ["python3", "javac", "mvn"].filter((name) => !onPath(name));
   if (missing.length > 0) {
     throw new UserError(
-      `the test of docs/clients.md needs ${missing.join(", ")}: install python3-pip, default-jdk-headless and maven`,
+      `the test of examples/clients needs ${missing.join(", ")}: install python3-pip, default-jdk-headless and maven`,
     );
   }
   const key = hash(readFileSync(REQUIREMENTS), readFileSync(POM), await output("python3", ["--version"]), arch());

@@ -1,17 +1,18 @@
 /**
- * A driver is a small application around a block of docs/clients.md. Its arguments are a URL and a folder of certificates.
+ * A driver is a small application around a file of examples/clients. Its arguments are a URL and a folder of certificates.
  * It holds a leased key below /orders/held/, writes /orders/busy, and watches that key and /orders/quiet. It prints `KEY VERSION`
  * for each event, `wrote` or `failed ...` for each write, and `lost ...` if its library gives up a lease or a watch.
  */
-import { cpSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { repository } from "../harness/cluster/environment";
 import { yielding } from "../harness/program/command";
-import { guideBlock } from "./guide";
 import { run } from "./run";
 
 /** The folder of tools/clients/libraries.ts. */
 const LIBRARIES = process.env.PULUMI_ETCD_CLIENT_LIBRARIES;
+
+const example = (name: string): string => join(repository, "examples/clients", name);
 
 export const LANGUAGES = ["Go", "Node", "Java", "Python"] as const;
 export type Language = (typeof LANGUAGES)[number];
@@ -30,11 +31,9 @@ export async function buildGo(folder: string, program: string): Promise<void> {
 export async function buildGoAndNodeDrivers(folder: string): Promise<Record<"Go" | "Node", string[]>> {
   const file = (name: string): string => join(folder, name);
   cpSync(join(__dirname, "drivers"), folder, { recursive: true });
-  writeFileSync(file("guide.go"), `package main\n${guideBlock("Go")}`);
-  writeFileSync(file("guide.mjs"), guideBlock("Node"));
-  // Node does not run TypeScript below node_modules, where a copy would be.
-  symlinkSync(join(repository, "examples/application/node/failover.mts"), file("failover.mts"));
-  symlinkSync(join(repository, "node_modules"), file("node_modules"));
+  cpSync(example("connect.go"), file("guide.go"));
+  // A link, so that its imports are resolved in the repository.
+  symlinkSync(example("connect.mjs"), file("guide.mjs"));
   for (const name of ["go.mod", "go.sum", "leader.go"])
     cpSync(join(repository, "examples/application/go", name), file(name));
   await buildGo(folder, "driver");
@@ -45,8 +44,8 @@ export async function buildGoAndNodeDrivers(folder: string): Promise<Record<"Go"
 export async function buildDrivers(folder: string): Promise<Record<Language, string[]>> {
   const file = (name: string): string => join(folder, name);
   const goAndNode = await buildGoAndNodeDrivers(folder);
-  writeFileSync(file("Etcd.java"), guideBlock("Java"));
-  writeFileSync(file("guide.py"), guideBlock("Python"));
+  cpSync(example("Etcd.java"), file("Etcd.java"));
+  cpSync(example("connect.py"), file("guide.py"));
   const classes = ["-cp", `${folder}:${LIBRARIES}/java/*`];
   await run(...yielding(["javac", ...classes, file("Etcd.java"), file("Main.java")]));
   return {

@@ -3,12 +3,12 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { repository } from "../harness/cluster/environment";
 
-/** A code block below a heading of docs/clients.md. */
+/** A code block below a heading of docs/reference/client-libraries.md. */
 export function guideBlock(heading: string, index = 0): string {
-  const sections = readFileSync(join(repository, "docs/clients.md"), "utf8").split(/^## /m);
+  const sections = readFileSync(join(repository, "docs/reference/client-libraries.md"), "utf8").split(/^## /m);
   const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? "";
   const block = [...section.matchAll(/^```\w+\n(.*?)^```$/gms)][index];
-  if (!block) throw new Error(`docs/clients.md has no block ${index + 1} below "${heading}"`);
+  if (!block) throw new Error(`docs/reference/client-libraries.md has no block ${index + 1} below "${heading}"`);
   return block[1]!;
 }
 

@@ -14,7 +14,7 @@ import { GuideStack } from "./guide-stack";
 const STEP_MS = 900_000;
 const LEADER = "/orders/election/leader";
 const ARGUMENTS = {
-  ...guideArguments("Every client"),
+  ...guideArguments("Libraries"),
   settings: { autoCompaction: { retention: "30s" } },
   extraArgs: { "watch-progress-notify-interval": "2s" },
 };
@@ -25,7 +25,7 @@ const drivers = new Map<Language, BackgroundCommand>();
 const ctl = (...args: string[]) => etcdctl(stack.cluster, "https", ...args);
 const get = async (prefix: string) => JSON.parse(await ctl("get", "--prefix", "--write-out=json", prefix));
 
-describeOnCluster("the code of docs/clients.md, with mTLS and users", describeLibraries, withoutLibraries);
+describeOnCluster("the code of examples/clients, with mTLS and users", describeLibraries, withoutLibraries);
 
 function describeLibraries(): void {
   const step = steps();

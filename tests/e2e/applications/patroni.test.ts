@@ -17,7 +17,11 @@ let primary: PatroniNode;
 let replica: PatroniNode;
 let first: object;
 
-describeOnCluster("Patroni with the settings and steps of docs/clients.md", describePatroni, withoutPatroni);
+describeOnCluster(
+  "Patroni with the settings and steps of docs/reference/client-libraries.md",
+  describePatroni,
+  withoutPatroni,
+);
 
 function describePatroni(): void {
   const inOrder = steps();

@@ -8,9 +8,6 @@ export interface Block {
   isInterrupted: boolean;
 }
 
-/** The one section whose commands need the internet. */
-const OWN_CLUSTER = "Your own cluster, or kind";
-
 /** The blocks that a reader runs on the local cluster. Throws for any block that it does not understand. */
 export function readBlocks(page: string): Block[] {
   const parts = /^#+ ([^\n]*)$|^```([^\n]*)\n(.*?)\n```$/gms;
@@ -24,8 +21,7 @@ export function readBlocks(page: string): Block[] {
     else if (kind === "sh" || kind === "sh interrupt")
       blocks.push({ heading, commands: text, shown: [], isInterrupted: kind !== "sh" });
     else if (kind === "text" && last?.heading === heading && last.shown.length === 0) last.shown = text.split("\n");
-    else if (kind !== "sh own-cluster" || heading !== OWN_CLUSTER)
-      throw new Error(`the test cannot run the block "${kind}" under "${heading}"`);
+    else throw new Error(`the test cannot run the block "${kind}" under "${heading}"`);
   }
   return blocks;
 }

@@ -7,7 +7,7 @@ import type { EtcdUser, PodAddresses, Scheme, WriterConfig } from "./config";
 
 const TOKEN_DEADLINE_MS = 1000;
 
-/** The Node client of docs/clients.md, whose code is compiled by Node itself. */
+/** The Node client of examples/clients, whose code is compiled by Node itself. */
 const { failover } = require("../../../examples/application/node/failover.mts");
 
 const usual = retry(handleWhen(isRecoverableError), { maxAttempts: 3 });

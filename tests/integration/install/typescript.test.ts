@@ -18,7 +18,7 @@ const nameOf = (program: string): string => `release-${basename(dirname(program)
 beforeAll(async () => {
   project = mkdtempSync(join(tmpdir(), "pulumi-etcd-project-"));
   writeFileSync(join(project, "package.json"), '{"name": "shop"}');
-  writeFileSync(join(project, "readme.ts"), readmeBlock("### In your own Pulumi program", "ts"));
+  writeFileSync(join(project, "readme.ts"), readmeBlock("## Quick start", "ts"));
   cpSync(join(repository, "index.ts"), join(project, "index.ts"));
   cpSync(join(__dirname, "compile.js"), join(project, "compile.js"));
   for (const program of programs) cpSync(program, join(project, nameOf(program)));

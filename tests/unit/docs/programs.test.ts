@@ -6,6 +6,7 @@ const read = (path: string) => readFileSync(join(__dirname, "../../..", path), "
 /** `make typecheck` compiles these files, and tests run the examples. */
 test.each([
   ["README.md", ["examples/cert-manager/index.ts"]],
+  ["docs/production.md", ["examples/production/index.ts"]],
   ["docs/hosts.md", ["examples/hosts/index.ts", "tests/unit/docs/programs/machines.ts"]],
   ["docs/hosts-adoption.md", ["tests/unit/docs/programs/adoption.ts"]],
 ])("the programs in %s are those of %j", (page, files) => {

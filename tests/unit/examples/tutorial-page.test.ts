@@ -15,7 +15,7 @@ test.each([
   ["in a list", "- Run:\n  ```sh\n  ls\n  ```"],
   ["without a fence", "    ls"],
   ["of output without a command", "```text\nls\n```"],
-  ["for another cluster, outside of that section", "```sh own-cluster\nls\n```"],
+  ["for another cluster", "```sh own-cluster\nls\n```"],
 ])("a block %s is refused", (_, block) => {
   expect(() => readBlocks(`${PAGE}\n${block}\n`)).toThrow("cannot run the block");
 });

@@ -19,7 +19,7 @@ export async function startStorage({
   namespace,
   issuerName,
   environment: { rcloneImage },
-}: Scenario): Promise<void> {
+}: Pick<Scenario, "kube" | "namespace" | "issuerName" | "environment">): Promise<void> {
   const labels = { app: "s3" };
   const apply = (kind: string, name: string, fields: object, apiVersion = "v1") =>
     kube.apply({ apiVersion, kind, metadata: { name, namespace, labels }, ...fields });

@@ -125,6 +125,14 @@ export class Project {
     return stdout;
   }
 
+  /** Runs shell commands in the project's folder, and returns their stdout. Throws if one fails. */
+  async shell(commands: string): Promise<string> {
+    this.previews.forget();
+    const { code, stdout, stderr } = await this.#run(["sh", "-ec", commands], INSTALL_MS);
+    if (code !== 0) throw new Error(`${commands} failed:\n${tail(stdout + stderr)}`);
+    return stdout;
+  }
+
   /** Renames the project. Rename its stacks before. */
   rename(name: string): void {
     const file = join(this.folder, "Pulumi.yaml");

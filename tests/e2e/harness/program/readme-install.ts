@@ -7,7 +7,7 @@ import { readmeBlock } from "./readme";
 
 /** The commands of the README, and of the guide that it links to. */
 export const README_COMMANDS = {
-  git: () => readmeBlock("### In your own Pulumi program", ""),
+  git: () => readmeBlock("## Quick start", ""),
   pack: () => readmeBlock("pack an archive", "", "docs/install.md"),
   pnpm: () => readmeBlock("With pnpm", "", "docs/install.md"),
 };

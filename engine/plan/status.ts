@@ -1,5 +1,5 @@
 import type { PlanStep, StepReport } from "../ports";
-import { displayText } from "./display";
+import { displayText, rollingRestartsIn } from "./display";
 import { doneText } from "./summary";
 
 const SUFFIXES = ["th", "st", "nd", "rd"];
@@ -40,8 +40,16 @@ export class Status {
   /** The line for an activity within a step or between two steps. */
   during(activity: string): string {
     if (!this.restart) return this.running ? this.placed(this.running, activity) : activity;
-    const { step, place, count, isDone } = this.restart;
-    return `${step.member} ${place!.turn}/${place!.of}${isDone ? " done" : ""}, ${ordinal(count!)} rolling restart: ${activity}`;
+    const { step, place, isDone } = this.restart;
+    return `${step.member} ${place!.turn}/${place!.of}${isDone ? " done" : ""}, ${this.nameOf(this.restart)}: ${activity}`;
+  }
+
+  /** An update's only rolling restart has no number: after an interruption, "1st" would suggest that it starts over. */
+  private nameOf({ step, count = 1 }: StepReport): string {
+    // The rest of a CA rotation is planned only after this rolling restart.
+    const isFollowed = step.during === "rolling-restart" && step.rolling.reason === "trust-new-ca";
+    const hasOthers = count > 1 || isFollowed || rollingRestartsIn(this.planned).length > 1;
+    return hasOthers ? `${ordinal(count)} rolling restart` : "rolling restart";
   }
 
   private placed(step: PlanStep, text: string): string {

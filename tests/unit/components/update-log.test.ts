@@ -79,6 +79,22 @@ test("the status begins with the member and the progress, also while it waits, u
   ]);
 });
 
+test.each([
+  ["the only one that is left after an interruption", [undefined], "rolling restart"],
+  ["the end of a CA rotation", ["drop-old-ca"], "rolling restart"],
+  ["the first of two", [undefined, undefined], "1st rolling restart"],
+  ["the start of a CA rotation, whose rest is planned later", ["trust-new-ca"], "1st rolling restart"],
+])("the status numbers a rolling restart only if the update has several: %s", async (_, reasons, label) => {
+  const { update } = start();
+  const steps = reasons.map((reason, index) => {
+    const rolling = { reason, number: index + 1, of: reasons.length, to: { peer: "tls", client: "tls" } };
+    return { during: "rolling-restart", rolling, kind: "restart", member: "db-1" };
+  });
+  update.predict(steps);
+  await update.during(async () => update.begin({ step: steps[0], count: 1, place: { turn: 1, of: 3 } }));
+  expect(lines(true)).toEqual([`db-1 1/3, ${label}: restarting`]);
+});
+
 test("after a failure, the summary says how far a replacement has come", async () => {
   const { update } = start();
   const failing = update.during(async () => {

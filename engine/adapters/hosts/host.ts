@@ -14,6 +14,7 @@ import {
   bootstrapIn,
   closedMembers,
   dialledAddress,
+  filesOfUnit,
   type HostFile,
   layoutOf,
   listenersIn,
@@ -26,7 +27,7 @@ import {
 } from "../../../manifests";
 import type { ExitCause, LivePod, SecretMaterial } from "../../ports";
 import { type HttpAnswer, tryGet } from "../etcd";
-import { exitCause, lastError } from "../exit-reason";
+import { exitCause, exitLine } from "../exit-reason";
 import { expandHome } from "../home";
 import { activateScript } from "./activation-scripts";
 import { type ForeignMember, findForeignMember, overwrittenPod } from "./adoption";
@@ -35,7 +36,7 @@ import { stampOf } from "./copied-binary";
 import { HostError } from "./host-error";
 import { type HostState, readState } from "./host-state";
 import { Readiness } from "./readiness";
-import { inspectScript, readFolderScript, sectionsOf, writeLeafScript, writeScript } from "./scripts";
+import { inspectScript, logFileScript, readFolderScript, sectionsOf, writeLeafScript, writeScript } from "./scripts";
 import type { Ssh } from "./ssh";
 import { readFaults, unitCheckScript } from "./unit-check-scripts";
 import { unitFailure } from "./unit-failure";
@@ -145,7 +146,7 @@ export class Host {
 
   /** The member in the form of a pod; undefined if none is installed. */
   async pod(spec?: EtcdSpec): Promise<LivePod | undefined> {
-    const state = await this.state();
+    const state = await this.#withLogFile(await this.state());
     const { running, installed, edited, service, foreign, leaf, log, freeBytes } = state;
     if (!installed)
       return foreign === undefined ? undefined : (await this.foreignMember())?.pod(this.name, this.ordinal);
@@ -175,6 +176,14 @@ export class Host {
       ...(running ? { running: true } : log.trim() && { exit: exitOf(state) }),
       ...(!running && !terminating && unitFailure(service, log, isIdle(service))),
     };
+  }
+
+  /** With `--log-outputs`, the reason for a failure may be in a file instead of the journal. */
+  async #withLogFile(state: HostState): Promise<HostState> {
+    const [file] = state.installed && !state.running ? filesOfUnit(state.installedText).logs : [];
+    return file === undefined
+      ? state
+      : { ...state, log: state.log + (await this.ssh.run(logFileScript(this.hosts, file))) };
   }
 
   /** The hash that the installed unit file would have with the current list of hosts, if known. */
@@ -262,8 +271,7 @@ export class Host {
   #trouble(service: Record<string, string>, log: string): string {
     const { ActiveState = "unknown", SubState = "", Result = "", ExecMainStatus = "" } = service;
     const ended = Result && Result !== "success" ? `: ${Result}, exit status ${ExecMainStatus}` : "";
-    const state = `its service ${this.hosts.service} is ${ActiveState} (${SubState})${ended}`;
-    return [state, lastError(log)].filter(Boolean).join(": ");
+    return `its service ${this.hosts.service} is ${ActiveState} (${SubState})${ended}${exitLine(log)}`;
   }
 
   layout() {

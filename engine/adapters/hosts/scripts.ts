@@ -120,19 +120,38 @@ export function inspectScript(hosts: HostsSpec): string {
     // The number of blocks available to non-root users, and the block size.
     `stat -f -c "%a %S" ${quote(hosts.dataDir)} 2>/dev/null || true`,
     "section log",
-    // Only if systemd has restarted the service after a failure, or is about to. Omits systemd's own lines about the
-    // service.
-    `case $(systemctl show ${service} --property=ActiveState,Result,NRestarts) in`,
-    "  *ActiveState=active*) ;;",
-    `  *NRestarts=[1-9]*) ${lastLines} ;;`,
-    "  *Result=success*) ;;",
-    `  *) ${lastLines} ;;`,
-    "esac",
+    // Omits systemd's own lines about the service.
+    ...afterFailure(service, lastLines),
     "section foreignFiles",
     // This program creates its state directory before it writes any certificate.
     `if [ ! -e ${quote(state)} ]; then find ${quote(tls)} ! -type d 2>/dev/null | head -n 4; fi`,
     "section private",
     `[ -e ${quote(state)} ] || find ${quote(hosts.configDir)} -maxdepth 0 ! -empty ! -perm -o=x 2>/dev/null || true`,
+  ]);
+}
+
+/** Runs a command only if systemd has restarted the service after a failure, or is about to. */
+function afterFailure(service: string, command: string): string[] {
+  return [
+    `case $(systemctl show ${service} --property=ActiveState,Result,NRestarts) in`,
+    "  *ActiveState=active*) ;;",
+    `  *NRestarts=[1-9]*) ${command} ;;`,
+    "  *Result=success*) ;;",
+    `  *) ${command} ;;`,
+    "esac",
+  ];
+}
+
+/**
+ * Prints the end of a failed member's log file, unless its last process has not written to it. The member's user owns
+ * the file, so root follows no link, and prints only lines in etcd's format.
+ */
+export function logFileScript(hosts: HostsSpec, file: string): string {
+  const service = quote(`${hosts.service}.service`);
+  const lastLines = `find ${quote(file)} -maxdepth 0 -type f -newermt "$started" -exec tail -n 60 {} + 2>/dev/null`;
+  return shellScript([
+    `started=$(TZ=UTC systemctl show ${service} --property=ExecMainStartTimestamp | sed -n "s/^ExecMainStartTimestamp=//p")`,
+    ...afterFailure(service, `${lastLines} | grep -a '^{"level"' || true`),
   ]);
 }
 

@@ -12,6 +12,8 @@ import type { MemberSlot } from "./slot";
 export class HostSlot implements MemberSlot {
   private readonly name: string;
   private readonly ordinal: number;
+  /** The member after its last exit. systemd restarts it, and the host gives no reason while it runs. */
+  private lastExited: LivePod | undefined;
 
   constructor(
     private readonly cluster: HostsCluster,
@@ -64,8 +66,11 @@ export class HostSlot implements MemberSlot {
     const { ports, spec } = this.cluster;
     const { bootstrap, isInstalled } = await this.facts();
     const wanted = joiningBootstrap(spec, this.ordinal, members);
-    if (isInstalled && bootstrapIn(bootstrap)?.ETCD_INITIAL_CLUSTER === wanted.ETCD_INITIAL_CLUSTER)
-      return notJoined(pods.find(({ name }) => name === this.name));
+    if (isInstalled && bootstrapIn(bootstrap)?.ETCD_INITIAL_CLUSTER === wanted.ETCD_INITIAL_CLUSTER) {
+      const pod = pods.find(({ name }) => name === this.name);
+      if (pod?.exit) this.lastExited = pod;
+      return notJoined(this.lastExited ?? pod);
+    }
     const problem = await tryStop(this.cluster, { reason: "learner", units: [this.name] });
     if (problem) return problem;
     await ports.hosts.writeBootstrap([this.name], wanted);

@@ -52,7 +52,7 @@ export const revive: Operation<Revival> = {
     return {
       steps: [...(isNew ? [rollingStep(rolling, { kind: "template" })] : []), ...restarted.map(restart)],
       // Without a quorum, a warning already lists the causes.
-      notes: [["this is a repair, in which every member keeps its data", ...(pauses ? [] : causes)].join(". ")],
+      notes: [["this is a repair, which deletes no data", ...(pauses ? [] : causes)].join(". ")],
       place: "first",
       after: { observation: { ...observation, ...after }, answers: true, isRevived: true },
       kind: "template",

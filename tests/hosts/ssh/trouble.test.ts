@@ -37,6 +37,8 @@ test.each([
     "etcd.service: Failed to locate executable /usr/local/bin/etcd\n",
     ": etcd.service: Failed to locate executable /usr/local/bin/etcd",
   ],
+  ['{"level":"warn","msg":"failed to start etcd","error":"no route"}\n', ": failed to start etcd: no route"],
+  ["flag provided but not defined: -typo\nUsage:\n", ": flag provided but not defined: -typo"],
   ['{"level":"info","msg":"starting"}\n', ""],
   ["", ""],
 ])("the reason why a member has ended is in its log: %s", async (log, reason) => {

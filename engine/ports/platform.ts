@@ -90,6 +90,8 @@ export interface LivePod {
    * members cannot work with.
    */
   stranded?: "expired" | "overwritten";
+  /** Only on hosts, before an adoption: the CAs that the client port trusts, PEM. The peer port may trust others. */
+  clientCas?: string;
   /** Only on hosts: whether the member has never served on its unit, and the host can put back the one before. */
   hasPrevious?: true;
   /** Whether the member's first process is running and has never been ready. */

@@ -5,7 +5,15 @@ import type { Planning } from "../action";
 import { startedWithNewFiles, type VisibleClient } from "../applications";
 import { isOnKubernetes, type Observation } from "../cluster";
 import { changesSource, keepsOldServerCert, replacesServerCa, servesOldServerCert } from "../tls";
-import { casNotIn, certificatesBeyond, certificatesOf, describeOldCas, inOneLine, type Trust } from "../x509";
+import {
+  casNotIn,
+  certificatesBeyond,
+  certificatesOf,
+  describeOldCas,
+  inOneLine,
+  type Trust,
+  unionOfKnown,
+} from "../x509";
 import { type Cause, cannotPause, usesOurFiles, usesPlaintext, usesTls } from "./narrowing/cause";
 import { givenUserCauses, type Handed, readServerChange, serverCauses } from "./narrowing/certificates";
 import { networkCauses } from "./narrowing/network";
@@ -137,7 +145,8 @@ async function caCauses(planning: Planning, trust: ComingTrust): Promise<Cause[]
   if (isIdle && !servesOldServerCert(observation)) return [];
   const isPauseSet = planning.request.spec.tls!.pauseCAChange;
   // The key keeps every CA in the trust bundle, even if members do not keep their server certificate.
-  if (!(await replacesServerCa(planning, trust))) return isPauseSet ? [] : droppedCas(planning, bundle, trust);
+  if (!(await replacesServerCa(planning, trust)))
+    return isPauseSet ? [] : droppedCas(planning, forClients(observation, bundle), trust);
   if (isPauseSet) return [{ ...newCa(planning), ...cannotPause("give them the new CA and their new certificate") }];
   if (added.length > 0 || !(servesOldServerCert(observation) || previous?.tls?.pauseCAChange)) return [newCa(planning)];
   return [
@@ -183,6 +192,12 @@ function newCa({ previous, request: { spec } }: Planning): Cause {
         : undefined,
     hits: keepsOldFiles,
   };
+}
+
+/** The CAs that clients may rely on. Members that are being adopted may trust some only on their peer port. */
+function forClients({ pods }: Observation, bundle: Trust | undefined): Trust | undefined {
+  const known = pods.flatMap(({ clientCas }) => clientCas ?? []);
+  return pods.length > 0 && known.length === pods.length ? { pem: unionOfKnown(...known) } : bundle;
 }
 
 /** The server keeps its CA, but members will reject client certificates from another CA that is being dropped. */

@@ -99,6 +99,7 @@ export class ForeignMember {
       ...(trouble && { stranded: "expired", trouble }),
       terminating: false,
       annotations: await this.#annotations(),
+      clientCas: await this.#clientCas(),
       ...nameIn((await this.leaf("server"))?.certificate, name),
     };
   }
@@ -188,6 +189,11 @@ export class ForeignMember {
       .map((path) => files[path] ?? "")
       .join("\n");
     return pem.includes("BEGIN CERTIFICATE") ? pem : "";
+  }
+
+  async #clientCas(): Promise<string> {
+    const text = (await this.#read())[this.etcd.flags["trusted-ca-file"] ?? ""] ?? "";
+    return text.match(CERTIFICATE)?.join("\n") ?? "";
   }
 
   /** The certificate that will go into a directory, taken from the files that the member currently reads. */

@@ -131,6 +131,20 @@ test("the summary names the CA whose clients may lose access", async () => {
 });
 
 test.each([
+  ["only their peer port trusts, affects no client", "ca-a", false],
+  ["ask clients for no certificate, affects no client", "none", false],
+  ["their client port trusts, does", "partner", true],
+])("dropping a CA of adopted members that %s", async (_, forClients, isWarned) => {
+  const cas = { none: "", "ca-a": authority("ca-a").certificate, partner: Authority.root("partner").certificate };
+  const { faults, state } = await Scenario.settled(tls({ trustedCAs: [{ pem: cas.partner }] }));
+  const { notes } = await faults.run((ports) => {
+    const pods = async (spec) => (await ports.kube.pods(spec)).map((each) => ({ ...each, clientCas: cas[forClients] }));
+    return preview({ ...ports, kube: { ...ports.kube, pods }, members: { ...ports.members, pods } }, tls(), state);
+  });
+  expect(notes.join().includes("certificates from CN=partner")).toBe(isWarned);
+});
+
+test.each([
   ["stop trusting", {}],
   ["still trust", { pauseCAChange: true }],
 ])("a warning says which of two CAs with one subject members %s", async (verb, more) => {

@@ -3,7 +3,7 @@ import { allowedNameProblems, electionKey, electionTimes } from "../rules";
 import { same } from "../same";
 import { certificateOf, certificateSource, leafPath, ownCertificates } from "../source";
 import { keyName, terms } from "../terms";
-import type { EtcdSpec, IssuerRef } from "../types";
+import type { EtcdSpec, HostSpec, IssuerRef } from "../types";
 import { jumpProblem, minorOf } from "../versions";
 import { configKey } from "./diff";
 import { hostListProblems } from "./hosts";
@@ -17,7 +17,6 @@ import { backupVolumeProblems, memberVolumeProblems } from "./volumes";
 const FIXED: [field: RegExp, why: string][] = [
   [/^(name|namespace|workload\.kind)$/, "changing it would replace the workload and stop every member"],
   [/^clusterDomain$/, "it is part of the members' registered addresses"],
-  [/^hosts\.members$/, "the first host holds the update lock, so the order matters"],
   [/^hosts\.dataDir$/, "it holds the members' data"],
   [/^hosts\.configDir$/, "it holds the state of previous updates"],
   [/^hosts\.service$/, "another unit would start a second member on each host"],
@@ -76,11 +75,19 @@ export function fixedProblems(old: EtcdSpec, next: EtcdSpec, changes: FieldChang
 }
 
 function* fixedField({ path, old, new: next }: FieldChange): Iterable<ConfigProblem> {
+  if (path === "hosts.members") yield reorderedHosts(old as HostSpec[], next as HostSpec[]);
   const [, why] = FIXED.find(([field]) => field.test(path)) ?? [];
   if (!why) return;
   const back = old === undefined ? "Remove it" : `Set it back to ${JSON.stringify(old)}`;
   const fix = `${back}, or create another cluster in another stack`;
   yield problem(configKey(path), next, `cannot be changed on a running cluster: ${why}`, fix);
+}
+
+/** Lists only names, because the spec lacks fields of the hosts that the user has written, such as `ssh`. */
+function reorderedHosts(old: HostSpec[], next: HostSpec[]): ConfigProblem {
+  const namesOf = (hosts: HostSpec[]): string[] => hosts.map(({ name }) => name);
+  const rule = "cannot be changed on a running cluster: the first host holds the update lock, so the order matters";
+  return problem("hosts", namesOf(next), rule, `Put the hosts back in the order ${namesOf(old).join(", ")}`);
 }
 
 /** Compares only the specs. The versions that members actually run are checked before they restart. */

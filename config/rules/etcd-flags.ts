@@ -140,7 +140,11 @@ export function* flagProblems(
   });
   const all =
     single.length === 0 && Object.values(extraArgs).every(isKnown) ? dependentFlagProblems(extraArgs) : single;
-  for (const [flag, { rule, fix }] of all) yield problem(joinPath("extraArgs", flag), extraArgs[flag], rule, fix);
+  for (const [flag, { rule, fix }] of all) {
+    // Hosts have no `auth`.
+    const otherwise = flag === "auth-token" && !spec.hosts ? `, or use ${keyName("auth.jwt")}` : "";
+    yield problem(joinPath("extraArgs", flag), extraArgs[flag], rule, fix + otherwise);
+  }
 }
 
 function backportProblem(flag: string, release: string | undefined): RuleAndFix | undefined {

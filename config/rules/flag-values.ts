@@ -1,6 +1,5 @@
 import { goBoolean, goDuration, MAX_INT64 } from "../go-values";
 import type { RuleAndFix } from "../problems";
-import { keyName } from "../terms";
 import { isNewerMinor, type Minor } from "../versions";
 import {
   after35,
@@ -42,7 +41,7 @@ const AUTH_TOKEN: FlagType = (value) => {
   const [kind = "", ...rest] = value.split(",");
   const pairs = rest.map((option) => option.split("="));
   const options = new Map(pairs.map(([name, text]) => [name, text]));
-  const wrong = (what: string): RuleAndFix => mustBe(what, `Correct it, or use ${keyName("auth.jwt")}`);
+  const wrong = (what: string): RuleAndFix => mustBe(what, "Correct it");
   if (!/^(simple|jwt|)$/.test(kind) || pairs.some(({ length }) => length !== 2) || options.size < pairs.length)
     return wrong("`simple` or `jwt`, followed by distinct options such as `,ttl=10m`");
   if (kind !== "jwt") return undefined;

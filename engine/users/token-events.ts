@@ -1,4 +1,3 @@
-import { keyName } from "../../config";
 import { effectOf, type PlanStep } from "../plan";
 import type { Signing } from "./token-signing";
 
@@ -30,7 +29,7 @@ export function tokenEventOf(step: PlanStep, signing: Signing): TokenEvent | und
   }
   const cause = signing === "jwt" ? undefined : memberChange(step);
   if (!cause) return undefined;
-  return { cause: signing === "changing" ? `the change of ${keyName("auth.jwt")} or its key` : cause };
+  return { cause: signing === "changing" ? "the change of the JWT signing method or its key" : cause };
 }
 
 function memberChange(step: PlanStep): string | undefined {

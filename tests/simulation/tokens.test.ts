@@ -60,7 +60,7 @@ test.each([
   { name: "a new password", password: "app", cause: "a new password", who: "user app" },
   { name: "a new password and a restart", password: "app", change: RESTART, cause: "restarting members" },
   { name: "a new password and a rotation", password: "app", change: ROTATION, cause: "password", who: "user app" },
-  { name: "a switch to JWT", change: WITH_JWT, cause: "or its key" },
+  { name: "a switch to JWT", change: WITH_JWT, cause: "the JWT signing method or its key" },
   { name: "a switch from JWT", base: WITH_JWT, change: { auth: { jwt: undefined } }, cause: "or its key" },
   { name: "JWT: another key", base: WITH_JWT, change: { auth: { jwt: { ...JWT, key: "b" } } }, cause: "or its key" },
   { name: "JWT: a new user", base: WITH_JWT, change: NEW_USER },

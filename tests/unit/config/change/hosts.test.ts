@@ -29,7 +29,11 @@ test.each([
   [{}, { hosts: [host(0), host(1), host(5, 2)] }, /belongs to member db-2/],
   [{}, { hosts: [host(0, 1), host(1, 0), host(2)], backup: restore }, /belongs to member db-1/],
   [{}, { hosts: [host(0), host(1), host(5)] }, /cannot remove db-2 and add db-5 in one update/],
-  [{}, { hosts: [host(1), host(0), host(2)] }, /the order matters/],
+  [
+    {},
+    { hosts: [host(1), host(0), host(2)] },
+    /= \["db-1","db-0","db-2"\]: .*the order matters. Put the hosts back in the order db-0, db-1, db-2$/m,
+  ],
   [{}, { hosts: [host(0)], tls: undefined }, /etcd:tls in another/],
   [{}, { hosts: [host(0)], binary: { path: "/opt/etcd" } }, /etcd:binary in another/],
   [{ version: "3.6.1" }, { hosts: [...THREE, host(3)], version: "3.6.1" }, /requires etcd 3.6.4/],

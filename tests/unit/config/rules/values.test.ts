@@ -47,6 +47,12 @@ describe("values of etcd's flags", () => {
     if (proposed) expect(problemsOf({ extraArgs: { [flag]: proposed } })).toEqual([]);
   });
 
+  test("only Kubernetes has auth.jwt to replace a wrong auth-token", () => {
+    const extraArgs = { "auth-token": "jwt,priv-key=/k" };
+    expect(problemsOf({ extraArgs })[0].fix).toBe("Correct it, or use etcd:auth.jwt");
+    expect(() => parseHosts({ hosts, extraArgs })).toThrow(/Correct it$/m);
+  });
+
   test("an unknown flag is refused with the nearest name, and without its value", () => {
     expect(problemsOf({ extraArgs: { "max-wal": 5 } }).map(describeProblem)).toEqual([
       expect.stringMatching(/^etcd:extraArgs.max-wal: .*Did you mean `max-wals`\?$/),

@@ -157,8 +157,8 @@ function promised(output: pulumi.Output<unknown>): Promise<unknown> {
 
 describe("an invalid value", () => {
   const read = (address: pulumi.Input<string>) => {
-    const { real } = readHosts("etcd", { hosts: [{ name: "a", address }] }, undefined, undefined, () => {});
-    return promised(real as pulumi.Output<unknown>);
+    const { resolved } = readHosts("etcd", { hosts: [{ name: "a", address }] }, undefined, undefined, () => {});
+    return promised(resolved as pulumi.Output<unknown>);
   };
   const refused = 'etcd:hosts[0].address = "no address": must be an IP address or a DNS name';
 
@@ -190,8 +190,8 @@ describe("an invalid value", () => {
   test("is not refused if it may fit another one that is not known yet", async () => {
     const settings = { electionTimeout: pulumi.output("3s") };
     const args = { hosts: [{ name: "a", address: "10.0.0.1" }], settings, extraArgs: { "heartbeat-interval": 300 } };
-    const { real } = readHosts("etcd", args, undefined, undefined, () => {});
-    expect(await promised(real as pulumi.Output<unknown>)).toMatchObject({
+    const { resolved } = readHosts("etcd", args, undefined, undefined, () => {});
+    expect(await promised(resolved as pulumi.Output<unknown>)).toMatchObject({
       spec: { settings: { electionTimeout: "3s" } },
     });
   });

@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { describeOnCluster, eventually, onScenario, type Scenario } from "./harness";
+import { describeOnCluster, onScenario, type Scenario } from "./harness";
 import { DROPPED_PER_MOVE, expectApplicationUnharmed } from "./harness/cases/clients";
 import { recordedBetween, recordsIn } from "./harness/evidence/record";
 import { explainFailures } from "./harness/load/dropped-writes";
@@ -87,24 +86,37 @@ describeOnCluster("the databases of three members are defragmented", () => {
   );
 
   step(
-    "a full database, after a compaction and the deletion of a key: the scheduled update ends the alarm",
+    "a database that is full of history: the scheduled update tries one member, and says what to do",
     async () => {
       const scenario = current();
       await scenario.stack.set({ "etcd:maintenance.defragmentAbove.freePercent": "50" });
       await scenario.stack.up({ skipPreview: true });
       expect(await overwrite(scenario, 60)).toBe(true);
+      const said = await scenario.stack.upRefused({ skipPreview: false });
+      expect(said).toMatch(/NOSPACE alarm stays.*etcd:maintenance.defragment .*etcd:settings.quota/);
+      expect(new Set(said.match(/defragment etcd-\d: database/g)).size).toBe(1);
+      expect(await etcdctl(scenario, "https", "alarm", "list")).toContain("NOSPACE");
+    },
+    15 * MINUTES,
+  );
+
+  step(
+    "after a compaction whose free space the members do not report, the scheduled update ends the alarm",
+    async () => {
+      const scenario = current();
       const status = await etcdctl(scenario, "https", "endpoint", "status", "--write-out=fields");
       await etcdctl(scenario, "https", "compact", "--physical", /^"Revision" : (\d+)$/m.exec(status)![1]!);
-      // Until the next commit, members count the pages that the compaction has freed as in use. They commit every
-      // 100 ms, so a deletion right after the compaction would be part of the same commit.
-      await sleep(2000);
-      await etcdctl(scenario, "https", "del", "overwritten");
-      await eventually("every member to report the free space", MINUTES, async () => {
-        return Math.max(...(await databaseSizes(scenario, "DBSizeInUse"))) < 8 * MIB;
-      });
+      const planned = plannedRecord(await scenario.stack.preview());
+      // Until their next commit, members count the pages that the compaction has freed as in use.
+      expect(Math.max(...(await databaseSizes(scenario, "DBSizeInUse")))).toBeGreaterThan(29 * MIB);
+      expect(planned.at(-1)).toBe("maintenance: disarm the alarm NOSPACE");
+      const before = recordsIn(await scenario.stack.exportState());
       await scenario.stack.up();
+      const { steps } = recordedBetween(before, recordsIn(await scenario.stack.exportState()));
+      expect(steps.filter(isNoMove).sort()).toEqual(planned.filter(isNoMove).sort());
       expect(await etcdctl(scenario, "https", "alarm", "list")).toBe("");
       expect(await overwrite(scenario, 1)).toBe(false);
+      await scenario.stack.preview({ expectNoChanges: true });
     },
     15 * MINUTES,
   );

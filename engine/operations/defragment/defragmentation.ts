@@ -12,14 +12,14 @@ import {
 } from "../../cluster";
 import { HealthCheck, moveLeader, NO_SPACE, readHealth } from "../../members";
 import type { MaintenanceStep } from "../../plan";
-import { ANY_FAILURE, expected, type LivePod } from "../../ports";
+import { ANY_FAILURE, expected, type LivePod, type MemberStorage } from "../../ports";
 import { changeLedger, withEntry } from "../../requests";
 import { assertFreeSpace, diskFull } from "./disk-space";
 import { failIfKilledByProbe } from "./liveness";
 import { type MaintenanceState, nextMaintenanceStep } from "./next-step";
 import { doneFor, maintenanceState, needsAlarms, type Task } from "./plan";
 import { writeProgress } from "./progress";
-import { readStorage } from "./storage";
+import { fits, readStorage } from "./storage";
 
 /** One observation of the members, all of which are healthy. */
 interface Observed {
@@ -100,11 +100,11 @@ export class Defragmentation {
       case "defragment": {
         const verdict = await look.health.askWithout(step.member);
         if (typeof verdict === "string") return verdict;
-        this.journal.note(
-          { during: "maintenance", ...step },
-          "UpdateDatabase",
-          await this.defragment(step.member, look),
-        );
+        const { before, after } = await this.defragment(step.member, look);
+        const detail = `database ${bytes(before.size)} -> ${bytes(after.size)}`;
+        this.journal.note({ during: "maintenance", ...step }, "UpdateDatabase", detail);
+        // All members have the same data, so blocking the others would gain nothing.
+        if (this.task.isAttempt && !fits(after.size, after)) throw stillFull(step.member, after);
         return undefined;
       }
       case "disarm":
@@ -149,8 +149,7 @@ export class Defragmentation {
     });
   }
 
-  /** Returns the size of the database before and after. */
-  private async defragment(member: string, { pods }: Observed): Promise<string> {
+  private async defragment(member: string, { pods }: Observed): Promise<Record<"before" | "after", MemberStorage>> {
     const pod = pods.find(({ name }) => name === member)!;
     const before = await this.cluster.storage(pod);
     await assertFreeSpace(this.cluster, pod, before);
@@ -181,7 +180,7 @@ export class Defragmentation {
       throw failure;
     }
     await this.keep([...(this.defragmented ?? []), member]);
-    return `database ${bytes(before.size)} -> ${bytes(after.size)}`;
+    return { before, after };
   }
 
   /** etcd would raise the alarm again on the next write if any database were still at its quota. */
@@ -215,4 +214,11 @@ export class Defragmentation {
   private async renewLease(): Promise<void> {
     await this.cluster.pods();
   }
+}
+
+function stillFull(member: string, { size, quota }: MemberStorage): FatalError {
+  return new FatalError(
+    "ETCD_DATABASE_FULL",
+    `${member}: its database needs ${bytes(size)} even after a defragmentation, which leaves too little of the quota of ${bytes(quota!)}, so the NOSPACE alarm stays. Set ${keyName("maintenance.defragment")} to a new value, which also compacts the history, or raise ${keyName("settings.quota")}`,
+  );
 }

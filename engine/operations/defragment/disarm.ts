@@ -5,19 +5,26 @@ import { NO_SPACE } from "../../members";
 import { tolerate } from "../../ports";
 import { raisesQuota } from "../../restarts";
 import { Defragmentation } from "./defragmentation";
+import { type MaintenancePlan, partOf } from "./plan";
 import { readStorage } from "./storage";
+import { planAttempt } from "./threshold";
 
-/** Disarms the NOSPACE alarm once all members run with a larger quota. etcd never disarms it by itself. */
-export const disarm: Operation<true> = {
+/**
+ * Disarms the NOSPACE alarm, which etcd never does by itself: once all members run with a larger quota, or else after an
+ * `attempt`. That may fail, so it comes this late, where it holds up no renewal.
+ */
+export const disarm: Operation<{ attempt?: MaintenancePlan }> = {
   readOnly: "assume",
 
   async due(update) {
     // Restored data has no alarms.
-    return raisesQuota(update.request.spec, update.previous) && !(await update.look()).hasOtherData ? true : undefined;
+    if (raisesQuota(update.request.spec, update.previous)) return (await update.look()).hasOtherData ? undefined : {};
+    const attempt = await planAttempt(update);
+    return attempt && { attempt };
   },
 
-  async problems(planning) {
-    if (planning.review.due.defragment !== undefined || !(await isRaised(planning))) return [];
+  async problems(planning, { attempt }) {
+    if (attempt || planning.review.due.defragment !== undefined || !(await isRaised(planning))) return [];
     const { spec } = planning.request;
     const { cluster, pods } = (await planning.live()).observation;
     const full = (await readStorage(cluster, pods)).find(({ size }) => size >= quotaOf(spec));
@@ -27,18 +34,19 @@ export const disarm: Operation<true> = {
     return [codedProblem("ETCD_DATABASE_FULL", "settings.quota", spec.settings?.quota, rule, fix)];
   },
 
-  async plan(planning) {
+  async plan(planning, { attempt }) {
+    if (attempt) return partOf(planning, attempt);
     const voters = planning.request.spec.replicas;
     return (await isRaised(planning)) ? { steps: [{ during: "maintenance", kind: "disarm", voters }] } : {};
   },
 
   assume: async () => ({}),
 
-  async run(running) {
+  async run(running, { attempt }) {
     const state = await running.look();
     const cluster = wantedCluster(running.request, state);
     const spared = Array.from({ length: cluster.spec.replicas }, (_, ordinal) => memberName(cluster.spec, ordinal));
-    await new Defragmentation(cluster, { spared, disarms: true }, running.journal).run();
+    await new Defragmentation(cluster, attempt?.task ?? { spared, disarms: true }, running.journal).run();
   },
 };
 

@@ -1,10 +1,8 @@
 import { type Operation, type Part, type Planning, wantedCluster } from "../../action";
-import { NO_SPACE } from "../../members";
 import type { RequestRule } from "../../requests";
 import { raisesQuota } from "../../restarts";
 import { Defragmentation } from "./defragmentation";
-import { probeWarnings } from "./liveness";
-import { type MaintenancePlan, planMaintenance } from "./plan";
+import { type MaintenancePlan, partOf, planMaintenance } from "./plan";
 import { readStorage, storageNotes } from "./storage";
 import { planAbove, shortageWarnings } from "./threshold";
 
@@ -23,21 +21,14 @@ export const defragment: Operation<MaintenancePlan> = {
 
   async due(update) {
     const { request, review, previous } = update;
-    const { observation } = await update.look();
-    const { defragment: token, ...others } = review.due;
+    const token = review.due.defragment;
+    if (token === undefined) return planAbove(update);
     // If the quota is about to be raised, the data need not fit the old one, and the `disarm` operation clears the alarm.
     const disarms = !raisesQuota(request.spec, previous);
-    if (token !== undefined) return planMaintenance(observation, request.spec, { token, disarms });
-    // A preview cannot know the database sizes of members whose data this update replaces.
-    return previous && Object.keys(others).length === 0 ? planAbove(observation, request.spec) : undefined;
+    return planMaintenance((await update.look()).observation, request.spec, { token, disarms });
   },
 
-  async plan(planning, { task, steps, notes, leader }) {
-    const { observation } = await planning.look();
-    const after = { observation: { ...observation, ...(leader !== undefined && { leader }) }, hasOtherLeader: true };
-    const kind = task.token === undefined ? "defragment" : undefined;
-    return { steps, notes, warnings: await probeWarnings(observation), after, kind, health: { disarms: [NO_SPACE] } };
-  },
+  plan: partOf,
 
   async run(running, { task }) {
     await new Defragmentation(wantedCluster(running.request, await running.look()), task, running.journal).run();

@@ -1,9 +1,11 @@
 import type { EtcdSpec } from "../../../config";
+import type { Planned, Planning } from "../../action";
 import { type Cluster, type Observation, votersOf } from "../../cluster";
 import { NO_SPACE } from "../../members";
 import { needsEveryVoter, type PlanStep } from "../../plan";
 import { tolerate } from "../../ports";
 import { allSteps, memberStates } from "../../restarts";
+import { probeWarnings } from "./liveness";
 import { afterStep, type MaintenanceState, nextMaintenanceStep } from "./next-step";
 import { readProgress } from "./progress";
 
@@ -18,6 +20,8 @@ export interface Task {
   spared?: string[];
   /** Whether to disarm the NOSPACE alarm afterwards. */
   disarms: boolean;
+  /** Whether the data may not fit the quota. The first database that is full after its defragmentation then ends the task. */
+  isAttempt?: true;
 }
 
 /** The maintenance that an update performs. */
@@ -25,6 +29,7 @@ export interface MaintenancePlan {
   task: Task;
   steps: PlanStep[];
   notes: string[];
+  warnings?: string[];
   /** The expected leader afterwards; absent if it is not known. */
   leader?: string | undefined;
 }
@@ -46,6 +51,16 @@ export async function planMaintenance(
   const planned = steps.map((step): PlanStep => ({ during: "maintenance", ...step, voters }));
   const notes = steps.some(({ kind }) => kind === "defragment") ? [holdNote(voters)] : [];
   return { task, steps: planned, notes, leader: state.leader };
+}
+
+/** What the maintenance adds to a preview. */
+export async function partOf(planning: Planning, plan: MaintenancePlan): Promise<Planned<void>> {
+  const { task, steps, notes, leader } = plan;
+  const { observation } = await planning.look();
+  const after = { observation: { ...observation, ...(leader !== undefined && { leader }) }, hasOtherLeader: true };
+  const kind = task.token === undefined ? "defragment" : undefined;
+  const warnings = [...(plan.warnings ?? []), ...(await probeWarnings(observation))];
+  return { steps, notes, warnings, after, kind, health: { disarms: [NO_SPACE] } };
 }
 
 /** NOSPACE also decides how much history a compaction keeps. */

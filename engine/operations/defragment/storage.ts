@@ -1,5 +1,5 @@
 import { keyName } from "../../../config";
-import { bytes, type Cluster } from "../../cluster";
+import { bytes, type Cluster, FULL } from "../../cluster";
 import { type LivePod, type MemberStorage, tolerate } from "../../ports";
 
 const MIB = 1024 ** 2;
@@ -11,6 +11,11 @@ const MUCH_FREE = 100 * MIB;
 const NEARLY_FULL = 0.8;
 
 export type NamedStorage = MemberStorage & { name: string };
+
+/** Whether a database of this size leaves room for writes. */
+export function fits(size: number, { quota = Number.POSITIVE_INFINITY }: MemberStorage): boolean {
+  return size < FULL * quota;
+}
 
 /** The databases of the members that answer. */
 export async function readStorage(cluster: Cluster, pods: LivePod[]): Promise<NamedStorage[]> {

@@ -5,9 +5,14 @@ import type { World } from "./world";
 
 const REVISION_BYTES = 1024 ** 2;
 
+/** etcd's `--compaction-batch-limit`. */
+const REVISIONS_PER_BATCH = 1000;
+
 /** The file of a member: it grows with its content, and shrinks only when it is defragmented. */
 interface File {
   size: number;
+  /** Freed by the last batch of a compaction. etcd counts it as in use until its next commit. */
+  unreported?: number;
 }
 
 /** The members' databases. Every revision needs a mebibyte until it is compacted. */
@@ -30,11 +35,17 @@ export class Databases {
   write(revisions: number): void {
     this.matter = true;
     this.revision += BigInt(revisions);
+    this.commit();
     for (const member of this.world.raft.members) {
       const file = this.fileOf(member);
       file.size = Math.max(file.size, this.inUse);
       if (file.size >= this.quotaOf(member)) this.alarms.add("NOSPACE");
     }
+  }
+
+  /** Any change to the databases, such as the deletion of a key. */
+  commit(): void {
+    for (const file of this.files.values()) file.unreported = 0;
   }
 
   /** The only member starts on restored data. */
@@ -50,6 +61,10 @@ export class Databases {
     if (revision > this.revision)
       throw new Failure("no-answer", "etcdserver: mvcc: required revision is a future revision");
     if (revision <= this.compacted) return false;
+    const lastBatch = Math.min(Number(revision - this.compacted), REVISIONS_PER_BATCH);
+    // Without the alarm, the next write of a client follows at once.
+    if (this.alarms.has("NOSPACE"))
+      for (const file of this.files.values()) file.unreported = lastBatch * REVISION_BYTES;
     this.compacted = revision;
     return true;
   }
@@ -66,7 +81,7 @@ export class Databases {
     return new Promise((resolve, reject) => {
       timeline.after(ms, () => {
         if (member.process !== process) return reject(new Failure("no-answer", "socket hang up"));
-        this.fileOf(member).size = this.inUse;
+        this.files.set(member.id, { size: this.inUse });
         this.counts.set(process!, this.countOf(process!) + 1);
         resolve();
       });
@@ -74,9 +89,10 @@ export class Databases {
   }
 
   of(member: RaftMember): MemberStorage {
-    const { revision, inUse: sizeInUse } = this;
+    const { revision } = this;
     const quota = this.quotaOf(member);
-    const { size } = this.fileOf(member);
+    const { size, unreported = 0 } = this.fileOf(member);
+    const sizeInUse = this.inUse + unreported;
     return { revision, size, sizeInUse, quota, defragmentations: this.countOf(member.process!) };
   }
 

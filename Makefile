@@ -52,7 +52,7 @@ test-hosts: build ## SUITE=hosts, systemd, adoption, host-faults, apiserver or m
 	@node tools/test.ts $(or $(SUITE),$(if $(FILE),,hosts)) $(FILE)
 
 test-release: build ## Every test that has not passed on this code yet; a part with SUITE=A,B or FILE=PATH.
-	@node tools/test.ts --release $(SUITE) $(FILE)
+	@node tools/test.ts --release $(SUITE) $(FILE); status=$$?; node tools/testing/release-report.ts && exit $$status
 
 # Short forms, which the help leaves out.
 $(addprefix test-,faults pairs petsets applications vault network zones large systemd host-faults apiserver monitoring install fetch): build

@@ -13,7 +13,7 @@ module.exports = class ReleaseReporter {
       seconds: Math.round(perfStats.runtime / 1000),
       passed: numPassingTests,
       failed: numFailingTests + numPendingTests + (testExecError ? 1 : 0),
-      reason: first ? `${first.fullName}: ${first.failureMessages[0] ?? "skipped"}` : testExecError?.message,
+      error: first ? `${first.fullName}: ${first.failureMessages[0] ?? "skipped"}` : testExecError?.message,
     });
   }
 };

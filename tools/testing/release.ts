@@ -5,7 +5,7 @@ import { runningCluster } from "../environment.ts";
 import { UserError } from "../errors.ts";
 import { report } from "../progress.ts";
 import { none, sum, type Tally } from "../tally.ts";
-import { hasPassed, isCurrent, lastResults, record } from "./results.ts";
+import { currentRelease, hasPassed, isCurrent, lastResults, record } from "./results.ts";
 import type { Suite } from "./suite.ts";
 
 /** These read the docs and all tests, so no earlier result holds for them. */
@@ -24,14 +24,14 @@ export async function release(name: string, { files, run }: Suite, behind?: Prom
   if (files?.[0]?.startsWith("tests/e2e/") && runningCluster())
     throw new UserError("each suite of a release starts its own cluster: run make cluster-down first");
 
-  const subject = { suite: name, commit: measuredCommit(repository) };
+  const subject = { suite: name, commit: measuredCommit(repository), release: currentRelease(repository) };
   if (!files) {
     const started = Date.now();
     const tally = await run([], behind);
     const seconds = Math.round((Date.now() - started) / 1000);
     const { passed, failures, skipped } = tally;
-    const reason = failures[0] ?? (skipped > 0 ? "tests were skipped" : undefined);
-    record({ ...subject, seconds, passed, failed: failures.length + skipped, reason });
+    const error = failures[0] ?? (skipped > 0 ? "tests were skipped" : undefined);
+    record({ ...subject, seconds, passed, failed: failures.length + skipped, error });
     return tally;
   }
   // With the first variable, tests/release-reporter.js records each file.

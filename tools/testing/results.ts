@@ -3,6 +3,7 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { cacheRoot } from "../cache.ts";
+import { UserError } from "../errors.ts";
 import { scriptsOf } from "./imports.ts";
 
 /** One run of a file, or of a whole suite if its files do not run one by one. */
@@ -10,13 +11,17 @@ export interface Result {
   suite: string;
   file?: string;
   commit: string;
+  /** The version in package.json. Unknown only for an old line whose commit is gone. */
+  release?: string | undefined;
   endedAt: string;
   seconds: number;
   passed: number;
   /** Skipped tests count, too. */
   failed: number;
-  /** The first failure, in one line. */
-  reason?: string | undefined;
+  /** The first failure as the run reported it, in one line. */
+  error?: string | undefined;
+  /** The cause, which a person adds to the published line. */
+  diagnosis?: string | undefined;
 }
 
 export const PUBLISHED = "docs/reports/release.jsonl";
@@ -24,16 +29,15 @@ export const PUBLISHED = "docs/reports/release.jsonl";
 /** Shared by all clones, since each result names its commit. */
 const JOURNAL = join(cacheRoot, "release-results.jsonl");
 
-const REASON_LENGTH = 240;
+/** An error keeps so many characters of its start, which names the test, and of its end, where a command gives its cause. */
+const ERROR_PART = 400;
 
 const excluding = (...paths: string[]): string[] => [".", ...paths.map((path) => `:(exclude)${path}`)];
-
-const PRODUCT = excluding("docs", "tests", "tools/testing", "*.md");
 
 /** Leaves out what a release does not run, and the fixtures of the unit tests, which it runs every time. */
 const ALL_BUT_TYPESCRIPT_OF_TESTS = excluding(
   ...["docs", "*.md", "tests/*.ts"],
-  ...["tests/unit", "tests/bench", "tests/mutation", "tools/testing/release-report.ts"],
+  ...["tests/unit", "tests/bench", "tests/mutation", "tools/testing/release-report.ts", "tools/testing/report-page.ts"],
   ...["tools/testing/ci.ts", "tools/testing/halves.ts"],
 );
 
@@ -49,48 +53,70 @@ const TESTS_OF: Record<string, string[]> = {
   fetch: ["tests/integration/fetch"],
 };
 
-export function record(result: Omit<Result, "endedAt">, journal = JOURNAL): void {
+export function record(result: Omit<Result, "endedAt" | "diagnosis">, journal = JOURNAL): void {
   mkdirSync(dirname(journal), { recursive: true });
-  const reason = result.reason && stripVTControlCharacters(result.reason).replaceAll(`${process.cwd()}/`, "");
-  const line = {
-    ...result,
-    reason: reason?.replace(/\s+/g, " ").slice(0, REASON_LENGTH),
-    endedAt: new Date().toISOString(),
-  };
+  const line = { ...result, error: result.error && inOneLine(result.error), endedAt: new Date().toISOString() };
   // Starts a new line, in case the last one was cut off.
   appendFileSync(journal, `\n${JSON.stringify(line)}\n`);
 }
 
-/** Each run of each file, oldest first, from this machine and from the report. */
-function runsOf(repository: string, suite: string, files: string[] | undefined, journal: string): Result[][] {
-  const lines = [join(repository, PUBLISHED), journal].flatMap((path) =>
-    existsSync(path) ? readFileSync(path, "utf8").split("\n") : [],
-  );
-  const all = [...new Set(lines)].flatMap(parseLine).sort((a, b) => a.endedAt.localeCompare(b.endedAt));
+function inOneLine(error: string): string {
+  const text = stripVTControlCharacters(error)
+    .replaceAll(`${process.cwd()}/`, "")
+    .replace(/(\n +at .*)(\n +at .*)+/g, "$1")
+    .replace(/\s+/g, " ");
+  return text.length > 2 * ERROR_PART ? `${text.slice(0, ERROR_PART)} ... ${text.slice(-ERROR_PART)}` : text;
+}
+
+export function currentRelease(repository: string): string {
+  return (JSON.parse(readFileSync(join(repository, "package.json"), "utf8")) as { version: string }).version;
+}
+
+/** Every run, oldest first, from this machine and from the report. The report adds only its diagnosis to a run in both. */
+export function allRuns(repository: string, journal = JOURNAL): Result[] {
+  const runs = new Map<string, Result>();
+  for (const run of [journal, join(repository, PUBLISHED)].flatMap(readRuns)) {
+    const key = JSON.stringify([run.suite, run.file, run.commit, run.endedAt, run.failed]);
+    const known = runs.get(key);
+    runs.set(key, { ...run, error: known?.error ?? run.error, release: known?.release ?? run.release });
+  }
+  return [...runs.values()]
+    .map((run) => ({ ...run, release: run.release ?? releaseAt(repository, run.commit) }))
+    .sort((a, b) => a.endedAt.localeCompare(b.endedAt));
+}
+
+function readRuns(path: string): Result[] {
+  const lines = existsSync(path) ? readFileSync(path, "utf8").split("\n") : [];
+  return lines.filter(Boolean).flatMap((line) => {
+    try {
+      // Old lines call the error `reason`.
+      const { reason, ...run } = JSON.parse(line) as Result & { reason?: string };
+      return { ...run, error: run.error ?? reason };
+    } catch {
+      // An interrupted run may have written half a line. People edit the report, which must not lose a run to a typo.
+      if (path.endsWith(PUBLISHED)) throw new UserError(`${PUBLISHED} has a line that is not JSON: ${line}`);
+      return [];
+    }
+  });
+}
+
+function releaseAt(repository: string, commit: string): string | undefined {
+  const { status, stdout } = spawnSync("git", ["show", `${commit}:package.json`], {
+    cwd: repository,
+    encoding: "utf8",
+  });
+  return status === 0 ? (JSON.parse(stdout) as { version: string }).version : undefined;
+}
+
+/** The runs of each file that has any. */
+export function runsOf(all: Result[], suite: string, files: string[] | undefined): Result[][] {
   return (files ?? [undefined])
     .map((file) => all.filter((each) => each.suite === suite && each.file === file))
     .filter((runs) => runs.length > 0);
 }
 
-/** An interrupted run may have written half a line. */
-function parseLine(line: string): Result[] {
-  try {
-    return [JSON.parse(line)];
-  } catch {
-    return [];
-  }
-}
-
 export function lastResults(repository: string, suite: string, files?: string[], journal = JOURNAL): Result[] {
-  return runsOf(repository, suite, files, journal).map((runs) => runs.at(-1)!);
-}
-
-/** For each file, its last run and all earlier ones on the same product code. Editing a test does not erase a failure. */
-export function attemptsOf(repository: string, suite: string, files?: string[], journal = JOURNAL): Result[][] {
-  return runsOf(repository, suite, files, journal).map((runs) => {
-    const last = runs.at(-1)!.commit;
-    return runs.filter(({ commit }) => commit === last || isSame(repository, [commit, last], PRODUCT));
-  });
+  return runsOf(allRuns(repository, journal), suite, files).map((runs) => runs.at(-1)!);
 }
 
 export function hasPassed({ passed, failed }: Result): boolean {
@@ -104,10 +130,10 @@ export function isCurrent(
 ): boolean {
   const own = file ? [file] : (TESTS_OF[suite] ?? ["tests"]);
   const used = [...own, ...scriptsOf(repository, own), ":(exclude)*.md"];
-  return isSame(repository, [commit], ALL_BUT_TYPESCRIPT_OF_TESTS) && isSame(repository, [commit], used);
+  return isSame(repository, commit, ALL_BUT_TYPESCRIPT_OF_TESTS) && isSame(repository, commit, used);
 }
 
-/** Compares two commits, or one with the working tree. */
-function isSame(repository: string, commits: string[], paths: string[]): boolean {
-  return spawnSync("git", ["diff", "--quiet", ...commits, "--", ...paths], { cwd: repository }).status === 0;
+/** Compares a commit with the working tree. */
+function isSame(repository: string, commit: string, paths: string[]): boolean {
+  return spawnSync("git", ["diff", "--quiet", commit, "--", ...paths], { cwd: repository }).status === 0;
 }

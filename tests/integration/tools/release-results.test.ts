@@ -2,7 +2,7 @@ import { execSync } from "node:child_process";
 import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { attemptsOf, hasPassed, isCurrent, lastResults, record } from "../../../tools/testing/results";
+import { hasPassed, isCurrent, lastResults, record } from "../../../tools/testing/results";
 
 const cwd = mkdtempSync(join(tmpdir(), "etcd-results-"));
 afterAll(() => rmSync(cwd, { recursive: true }));
@@ -47,17 +47,6 @@ test.each([
   execSync(`git checkout -q .; echo more >>${changed}`, { cwd });
   expect(isCurrent(cwd, { suite: "main", commit: "HEAD", file: A })).toBe(file);
   expect(isCurrent(cwd, { suite: "simulation", commit: "HEAD" })).toBe(suite);
-});
-
-test("a failed run is kept with its reason until the product changes, even if the test is edited", () => {
-  const journal = join(cwd, "attempts");
-  const run = (at: string, reason?: string) =>
-    record({ suite: "main", file: A, commit: at, passed: 1, failed: reason ? 1 : 0, reason }, journal);
-  run(commit("index.ts"), "fixed by the next commit");
-  run(commit("index.ts"), 'expected {\n  "failed": 0 }');
-  run(commit(A, "tests/harness.ts"));
-  const [attempts] = attemptsOf(cwd, "main", [A], journal);
-  expect(attempts.map(({ reason }) => reason)).toEqual(['expected { "failed": 0 }', undefined]);
 });
 
 test("the last result of a file counts, and a line that was cut off does not", () => {

@@ -88,13 +88,18 @@ function declarable(inputs: Properties | undefined): Properties {
   return Object.fromEntries(Object.entries(withoutSecrets(inputs ?? {})).filter(([key]) => !key.startsWith("__")));
 }
 
+/** An intended change applies only to the states from before the release that made it. */
+function isOlder({ recordedWith }: RecordedState, release: string): boolean {
+  return recordedWith.release!.localeCompare(release, "en", { numeric: true }) < 0;
+}
+
 /**
  * The recorded inputs with the intended changes. The workload's owner annotation now has the owner's ID, too: it is not in
  * the pod template, so no member restarts. Certificates have no labels any more: these are not in their spec, so none is
  * reissued. The last container of a backup has another script, and the first that connects waits longer. No member runs these.
  */
 function taken({ type, inputs = {} }: RecordedResource, state: RecordedState): Properties {
-  if (state.recordedWith.release === "0.6.0") return inputs;
+  if (!isOlder(state, "0.6.0")) return inputs;
   if (type.endsWith(":Certificate")) {
     const { labels: _, ...metadata } = inputs.metadata as Properties;
     return { ...inputs, metadata };

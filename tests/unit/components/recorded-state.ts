@@ -37,9 +37,14 @@ export const SECRET_MARK = "1b47061264138c4ac30d75fd1eb44270";
 
 export const STATES = join(__dirname, "states");
 
+/** In the folder of a release: a lock file that `pulumi-etcd-update` has written, and the props of its app. */
+export const LOCK_FOLDER = "gitops";
+
 /** All recorded states by path, including those in the folders of other releases. */
 export function recordedStates(): [string, RecordedState][] {
-  const files = readdirSync(STATES, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".json"));
+  const files = readdirSync(STATES, { recursive: true, encoding: "utf8" }).filter(
+    (file) => file.endsWith(".json") && !file.split(sep).includes(LOCK_FOLDER),
+  );
   return files.sort().map((file) => [file.split(sep).join("/"), read(join(STATES, file))]);
 }
 

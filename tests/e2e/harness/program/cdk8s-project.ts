@@ -58,8 +58,8 @@ export class Cdk8sProject {
     await this.shell("rm -rf .git dist etcd.lock.json && git init -qb main");
   }
 
-  /** Writes main.ts. */
-  setProps(props: object): void {
+  /** Writes main.ts, and returns all of its props. */
+  setProps(props: object): object {
     const { namespace, environment } = this.scenario;
     const base = {
       lock: "etcd.lock.json",
@@ -72,6 +72,7 @@ export class Cdk8sProject {
       rollout: { stepTimeout: "2m" },
     };
     writeFileSync(join(this.folder, "main.ts"), program(namespace, { ...base, ...props }));
+    return { ...base, ...props };
   }
 
   private get env(): NodeJS.ProcessEnv {

@@ -37,7 +37,17 @@ const PRIVATE_KEY = /-----BEGIN ([A-Z ]*PRIVATE KEY)-----.*?-----END \1-----/gs;
 const PEM = /-----BEGIN ([A-Z ]+)-----.*?-----END \1-----/gs;
 
 /** Sources of the package. They must be committed, so that a recorded state belongs to a commit. */
-const SOURCES = ["index.ts", "components", "config", "manifests", "engine", "package.json", "package-lock.json"];
+const SOURCES = [
+  "index.ts",
+  "components",
+  "config",
+  "manifests",
+  "engine",
+  "construct",
+  "commands",
+  "package.json",
+  "package-lock.json",
+];
 
 interface Exported {
   deployment: { manifest: { version: string }; resources: RecordedResource[] };
@@ -98,7 +108,18 @@ export async function recordState(
     config,
     resources: scrubbed(deployment.resources),
   };
-  const text = `${JSON.stringify(state, undefined, 2)}\n`;
+  writeAnonymous(file, `${JSON.stringify(state, undefined, 2)}\n`, kube, secrets);
+}
+
+/** Writes a lock file of `pulumi-etcd-update`, and the props of its app, into a folder for the tests of later releases. */
+export function recordLock(folder: string, lock: string, props: object, kube: Kube, secrets: SecretValue[]): void {
+  assertNew(folder);
+  assertCommitted();
+  writeAnonymous(join(folder, "etcd.lock.json"), lock, kube, secrets);
+  writeAnonymous(join(folder, "props.json"), `${JSON.stringify(props, undefined, 2)}\n`, kube, secrets);
+}
+
+function writeAnonymous(file: string, text: string, kube: Kube | undefined, secrets: SecretValue[]): void {
   assertAnonymous(text, secrets, [repository, homedir(), hostname(), ...(kube ? [serverOf(kube)] : [])]);
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text);
@@ -108,9 +129,13 @@ function serverOf(kube: Kube): string {
   return new URL(kube.config.getCurrentCluster()?.server ?? "").hostname;
 }
 
-async function recordedWith(kube: Kube | undefined): Promise<Record<string, string>> {
+function assertCommitted(): void {
   const changed = output("git", "status", "--porcelain", "--", ...SOURCES);
   if (changed) throw new Error(`commit these files first, so that the state belongs to a commit:\n${changed}`);
+}
+
+async function recordedWith(kube: Kube | undefined): Promise<Record<string, string>> {
+  assertCommitted();
   const { version } = JSON.parse(readFileSync(join(repository, "package.json"), "utf8")) as { version: string };
   const packages = ["@pulumi/pulumi", "@pulumi/kubernetes", "@pulumi/tls"];
   return {

@@ -91,7 +91,7 @@ describeOnCluster("the databases of three members are defragmented", () => {
       const scenario = current();
       await scenario.stack.set({ "etcd:maintenance.defragmentAbove.freePercent": "50" });
       await scenario.stack.up({ skipPreview: true });
-      expect(await overwrite(scenario, 60)).toBe(true);
+      await fillWithHistory(scenario);
       const said = await scenario.stack.upRefused({ skipPreview: false });
       expect(said).toMatch(/NOSPACE alarm stays.*etcd:maintenance.defragment .*etcd:settings.quota/);
       expect(new Set(said.match(/defragment etcd-\d: database/g)).size).toBe(1);
@@ -107,7 +107,7 @@ describeOnCluster("the databases of three members are defragmented", () => {
       const status = await etcdctl(scenario, "https", "endpoint", "status", "--write-out=fields");
       await etcdctl(scenario, "https", "compact", "--physical", /^"Revision" : (\d+)$/m.exec(status)![1]!);
       const planned = plannedRecord(await scenario.stack.preview());
-      // Until their next commit, members count the pages that the compaction has freed as in use.
+      // Only the member that was called commits again. The others count the freed pages as in use.
       expect(Math.max(...(await databaseSizes(scenario, "DBSizeInUse")))).toBeGreaterThan(29 * MIB);
       expect(planned.at(-1)).toBe("maintenance: disarm the alarm NOSPACE");
       const before = recordsIn(await scenario.stack.exportState());
@@ -121,6 +121,17 @@ describeOnCluster("the databases of three members are defragmented", () => {
     15 * MINUTES,
   );
 });
+
+/** etcd raises the alarm for the size of the file, of which a fifth can be free. So repeat until the history needs the quota. */
+async function fillWithHistory(scenario: Scenario): Promise<void> {
+  for (let round = 0; round < 10; round++) {
+    expect(await overwrite(scenario, 60)).toBe(true);
+    await etcdctl(scenario, "https", "defrag");
+    if (Math.min(...(await databaseSizes(scenario))) > 29 * MIB) return;
+    await etcdctl(scenario, "https", "alarm", "disarm");
+  }
+  throw new Error("the history does not fill the quota");
+}
 
 /** Steps whose place does not depend on which member leads. */
 const isOrdered = (line: string) => !/move leadership|defragment etcd-/.test(line);

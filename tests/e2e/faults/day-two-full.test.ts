@@ -15,9 +15,6 @@ function describeOperations() {
 
   step("is created without TLS", () => create(current()));
 
-  /** How often the workload's controller created the next volume before the update did, which then deleted it. */
-  let controllersVolumes = 0;
-
   describeFault(GROUP, step, current, {
     ...PLAINTEXT,
     during: "moving to another StorageClass",
@@ -26,20 +23,12 @@ function describeOperations() {
       await makeStorageClass(kube, "other");
       await stack.set({ "etcd:storage.class": "other" });
     },
-    happens: async (run) => {
-      await killed("provider", atStep({ during: "replace", kind: "delete-volume" }))(run);
-      const update = run.start();
-      await update.succeed();
-      const deletions = update.printed.match(/delete the volume of \S+: done/g);
-      controllersVolumes = deletions.length - new Set(deletions).size;
-    },
-    // A removed member may get a pod on its old volume, and one on each volume that the controller creates. Neither starts.
-    get restarts() {
-      return [3, 6 + controllersVolumes];
-    },
-    get failedStarts() {
-      return [0, 3 + controllersVolumes];
-    },
+    happens: killed("provider", atStep({ during: "replace", kind: "delete-volume" })),
+    // Each removed member may get a pod on its old volume. The controller may also create one volume in the instant
+    // between the update's two calls, and a pod on it. None of these pods starts.
+    restarts: [3, 7],
+    failedStarts: [0, 4],
+    readyStarts: 3,
   });
 
   describeFault(GROUP, step, current, {

@@ -51,6 +51,8 @@ export function describeFault(group: string, step: Step, scenario: () => Scenari
       );
       const failed = observed.filter(({ readyAt }) => readyAt === undefined).map(({ member }) => member);
       expectWithin(fault.failedStarts ?? 0, failed);
+      const ready = observed.filter(({ readyAt }) => readyAt !== undefined).map(({ member }) => member);
+      if (fault.readyStarts !== undefined) expectWithin(fault.readyStarts, ready);
     });
 
     test("leaves no provider process behind", () => expect(evidence().survivors).toEqual([]));

@@ -29,6 +29,8 @@ export interface Fault {
   restarts: Count;
   /** How many of these pods never become ready. Default: none. */
   failedStarts?: Count;
+  /** How many of them become ready, if the two ranges above allow too many. */
+  readyStarts?: Count;
   /** Why writes stop. Default: writes must not fail. */
   stopsWrites?: string;
   /** Why acknowledged writes are lost. Default: none may be lost. */
@@ -49,6 +51,7 @@ export const FAULT_OPTIONS: Known<Fault> = {
   happens: true,
   restarts: true,
   failedStarts: true,
+  readyStarts: true,
   stopsWrites: true,
   losesWrites: true,
   losesLeases: true,

@@ -1,5 +1,6 @@
 import { describeOnCluster, eventually, onScenario, type Scenario } from "../harness";
 import { withoutShell } from "../harness/cluster/run-pod";
+import { memberPod } from "../harness/evidence/pod-watch";
 import { endedWithoutData, loseVolume } from "../harness/faults/replace-member";
 import { etcdctl, leaderOf } from "../harness/load/etcdctl";
 import { overwrite } from "../harness/load/overwrite";
@@ -11,6 +12,12 @@ const STEP_MS = 10 * 60_000;
 
 /** A new learner exits with this if its peers reject it because DNS lacks its address. Its next start joins. */
 const NOT_JOINED = "cannot fetch cluster info from peer urls";
+
+/** A recovery and a restore start the first member on the data, and add the others as learners. */
+const ADDED_AGAIN = ["etcd-1", "etcd-2"];
+
+/** The exits of etcd that an earlier step has counted, by the UID of the pod. */
+const knownExits = new Map<string, number>();
 
 describeOnCluster("operations on members whose liveness probe needs a leader", describeOperations, withoutShell);
 
@@ -51,7 +58,7 @@ function describeOperations(): void {
       const scenario = current();
       await scenario.stack.set({ "etcd:rollout.recover": await loseQuorum(scenario) });
       await scenario.stack.up({ skipPreview: true });
-      await expectServing(scenario, "newer");
+      await expectServing(scenario, "newer", ADDED_AGAIN);
     },
     STEP_MS,
   );
@@ -67,7 +74,7 @@ function describeOperations(): void {
       expect(said).toContain("restore.discard");
       await scenario.stack.set({ "etcd:backup.restore.discard": "true" });
       await restore(scenario, snapshot);
-      await expectServing(scenario, "saved");
+      await expectServing(scenario, "saved", ADDED_AGAIN);
     },
     STEP_MS,
   );
@@ -78,7 +85,7 @@ function describeOperations(): void {
       const scenario = current();
       await scenario.stack.set({ "etcd:rollout.replace": "etcd-1" });
       expect((await scenario.stack.up({ skipPreview: true })).stdout).toContain("promote etcd-1");
-      await expectServing(scenario, "saved");
+      await expectServing(scenario, "saved", ["etcd-1"]);
     },
     STEP_MS,
   );
@@ -96,13 +103,22 @@ async function loseQuorum(scenario: Scenario): Promise<string> {
   return survivor;
 }
 
-async function expectServing(scenario: Scenario, order: string): Promise<void> {
+/**
+ * Expects the data, and that no container has exited since the last call, except once for each of these `learners`.
+ * Kubernetes shows only the last exit, so a second one could hide a kill by the probe.
+ */
+async function expectServing(scenario: Scenario, order: string, learners: string[] = []): Promise<void> {
   await scenario.membersUp();
   expect(await etcdctl(scenario, "https", "get", "order", "--print-value-only")).toBe(`${order}\n`);
-  const statuses = (await scenario.kube.list("v1", "Pod", scenario.namespace))
-    .flatMap(({ status }) => status.containerStatuses ?? [])
-    .filter(({ name }) => name === "etcd");
-  expect(statuses).toHaveLength(3);
-  const exits = statuses.flatMap(({ lastState }) => lastState.terminated ?? []);
-  expect(exits.filter(({ message = "" }) => !message.includes(NOT_JOINED))).toEqual([]);
+  const members = (await scenario.kube.list("v1", "Pod", scenario.namespace)).filter(memberPod);
+  expect(members).toHaveLength(3);
+  const unexpected = members.flatMap(({ metadata: { name, uid }, status }) => {
+    const { restartCount, lastState } = status.containerStatuses.find((each) => each.name === "etcd");
+    const exits = restartCount - (knownExits.get(uid) ?? 0);
+    knownExits.set(uid, restartCount);
+    const last = lastState.terminated;
+    const allowed = learners.includes(name) && last?.message?.includes(NOT_JOINED) ? 1 : 0;
+    return exits > allowed ? { name, exits, last } : [];
+  });
+  expect(unexpected).toEqual([]);
 }

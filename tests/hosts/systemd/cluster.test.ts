@@ -90,4 +90,18 @@ describeWithMachines("three machines with systemd", () => {
     await expectHealthy();
     expect((await writer.stop()).lost).toEqual([]);
   });
+
+  test("TLS is removed without a failed write, and no key stays on the machines", async () => {
+    const writer = new Writer(addresses, [overTls(authority, server), { scheme: "http" }], "remove/").start();
+    const { preview, outcome } = await cluster.up(cluster.request({}));
+    expectUndisturbed(await writer.stop());
+    expect(preview.operation).toBe("remove");
+    expect(outcome.steps).toEqual(preview.plan);
+    const restarted = outcome.restarts.map(({ member }) => member);
+    expect(restarted).toHaveLength(6);
+    expect(order()).toEqual(restarted.slice(3));
+    await expectHealthy();
+    expect(await cluster.plan(cluster.request({}))).toEqual([]);
+    expect(cluster.hosts.map((host) => host.inside("ls /etc/etcd/tls"))).toEqual(["", "", ""]);
+  });
 });

@@ -58,6 +58,10 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, patch]
+  # Optional: an update then notices at once that a member is ready, instead of polling.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [watch]
   # Optional: a dry run shows whether the namespace admits a member's next pod, before the member is stopped, and
   # whether its ServiceAccount and PriorityClass exist. No pod is created this way.
   - apiGroups: [""]

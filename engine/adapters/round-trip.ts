@@ -11,12 +11,14 @@ export class RoundTrip {
     this.#samples = [...this.#samples, ms].slice(-SAMPLES);
   }
 
-  /**
-   * The time to add to a call's deadline for latency, in milliseconds. Uses the lower quartile, because a few slow
-   * responses are due to the server itself.
-   */
-  get allowanceMs(): number {
+  /** The lower quartile, because a few slow responses are due to the server itself. */
+  get ms(): number {
     const sorted = this.#samples.toSorted((a, b) => a - b);
-    return Math.round(TRIPS_PER_CALL * (sorted[sorted.length >> 2] ?? 0));
+    return sorted[sorted.length >> 2] ?? 0;
+  }
+
+  /** The time to add to a call's deadline for latency, in milliseconds. */
+  get allowanceMs(): number {
+    return Math.round(TRIPS_PER_CALL * this.ms);
   }
 }

@@ -107,6 +107,11 @@ export interface KubePort {
   workload(spec: EtcdSpec): Promise<LiveWorkload | undefined>;
   /** Pods that the workload owns, by ordinal. */
   pods(spec: EtcdSpec): Promise<LivePod[]>;
+  /**
+   * Returns true as soon as one of them has changed since the last call of `pods`, or after a second. Returns false if
+   * it cannot watch them.
+   */
+  nextPodChange?(spec: EtcdSpec): Promise<boolean>;
   /** Forced server-side apply as the `pulumi-etcd` field manager. A dry run treats a pod with an owner as new. */
   apply<T extends KubeObject>(object: Unscaled<T>, options?: ApplyOptions): Promise<KubeObject>;
   get(apiVersion: string, kind: string, namespace: string | undefined, name: string): Promise<KubeObject | undefined>;
@@ -194,7 +199,17 @@ export interface EventPort {
   write(place: WorkloadPlace, event: WorkloadEvent): Promise<void>;
 }
 
+/** Answers that the decisions of an update share. See `sharingReads`. */
+export interface SharedReads {
+  /** Whether a read that is made now will be shared. */
+  readonly isActive: boolean;
+  unshared<T>(work: () => Promise<T>): Promise<T>;
+  forget(): void;
+}
+
 interface CommonPorts {
+  /** Only while an update runs on Kubernetes. */
+  reads?: SharedReads;
   etcd: EtcdPort;
   /** Absent if `etcd` makes no real connections. */
   tls?: TlsPort;
@@ -229,7 +244,17 @@ export type Ports = KubePorts | HostsPorts;
  * waits poll them, and these calls renew the Lease.
  */
 export const PLAIN_READS = {
-  kube: ["ping", "release", "missingPermissions", "serves", "configMapData", "secretMaterial", "issuer", "tryEviction"],
+  kube: [
+    "ping",
+    "release",
+    "missingPermissions",
+    "serves",
+    "configMapData",
+    "secretMaterial",
+    "issuer",
+    "tryEviction",
+    "nextPodChange",
+  ],
   etcd: [
     "status",
     "memberList",
@@ -253,7 +278,7 @@ export const PLAIN_READS = {
   lock: [],
   ledger: [],
 } as const satisfies {
-  [Port in Exclude<keyof AllPorts, "clock" | "report" | "events" | "tls" | "root">]: (keyof AllPorts[Port])[];
+  [Port in Exclude<keyof AllPorts, "clock" | "reads" | "report" | "events" | "tls" | "root">]: (keyof AllPorts[Port])[];
 };
 
 type AllPorts = KubePorts & HostsPorts;

@@ -3,9 +3,16 @@ import type { MemberAddress } from "../../ports";
 import type { Transport } from "../transport";
 import { Channel, type MemberCall } from "./client";
 import { EtcdError } from "./error";
+import { connected } from "./raw-call";
 
 /** Only a new handshake shows that a member still accepts the certificates, so limit how long a connection is reused. */
 const KEPT_MS = 20_000;
+
+/** How long before that its successor is opened. */
+const RENEWAL_MS = 3000;
+
+/** Longer than a restart usually takes, and short enough that a successor without calls is not renewed in turn. */
+const IN_USE_MS = 12_000;
 
 /** The status codes of calls that got no response. */
 const UNANSWERED = ["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "INTERNAL", "UNKNOWN"];
@@ -46,12 +53,34 @@ export class Channels {
 
   #open(key: string, member: MemberAddress): Channel {
     const channel = new Channel(this.transport, member, this.port);
+    this.#keep(key, member, channel, performance.now());
+    return channel;
+  }
+
+  #keep(key: string, member: MemberAddress, channel: Channel, openedAt: number): void {
     this.#kept.set(key, channel);
-    setTimeout(() => {
+    const after = (ms: number, then: () => void): void =>
+      void setTimeout(then, openedAt + ms - performance.now()).unref();
+    after(KEPT_MS - RENEWAL_MS, () => void this.#renew(key, member, channel));
+    after(KEPT_MS, () => {
       if (this.#kept.get(key) === channel) this.#kept.delete(key);
       channel.close();
-    }, KEPT_MS).unref();
-    return channel;
+    });
+  }
+
+  /** Opens the successor of a connection that is in use, so that no call has to wait for the handshakes. */
+  async #renew(key: string, member: MemberAddress, old: Channel): Promise<void> {
+    const openedAt = performance.now();
+    const isCurrent = (): boolean => this.#kept.get(key) === old && old.isUsable;
+    if (!isCurrent() || openedAt - old.answeredAt > IN_USE_MS) return;
+    const next = new Channel(this.transport, member, this.port);
+    const isOpen = await next.call({ name: "connect", deadlineMs: RENEWAL_MS, run: connected }).then(
+      () => true,
+      () => false,
+    );
+    // If the old connection has ended, the new one may have reached another pod of the same name.
+    if (isOpen && isCurrent()) this.#keep(key, member, next, openedAt);
+    else next.close();
   }
 }
 

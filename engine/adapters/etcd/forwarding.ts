@@ -11,15 +11,23 @@ const ATTEMPTS_MS = [150, 150, 300, 700];
 /** A follower forwards a TTL query for any lease to the leader, as it does a renewal. An empty request queries lease 0. */
 export async function forwardsToLeader(client: Etcd3, options: CallOptions): Promise<boolean> {
   const start = performance.now();
-  await client.maintenance.status(options);
-  const roundTrip = performance.now() - start;
+  // The first attempt does not wait for this measurement, but its timeout does.
+  const roundTrip = client.maintenance.status(options).then(() => performance.now() - start);
   for (const ms of ATTEMPTS_MS) {
-    const deadline = Math.min(Date.now() + roundTrip + ms, Number(options.deadline));
+    const [limit, startedAt] = [new AbortController(), performance.now()];
+    const attempt = rawCall(client, "Lease/LeaseTimeToLive", Buffer.alloc(0), options, limit.signal);
+    let timer: NodeJS.Timeout | undefined;
+    const timed = roundTrip.then((trip) => {
+      timer = setTimeout(() => limit.abort(), startedAt + trip + ms - performance.now());
+    });
     try {
-      await rawCall(client, "Lease/LeaseTimeToLive", Buffer.alloc(0), { ...options, deadline });
+      await Promise.all([attempt, timed]);
       return true;
     } catch (error) {
+      await roundTrip;
       if (!/DEADLINE_EXCEEDED|CANCELLED|request timed out|request canceled/.test((error as Error).message)) throw error;
+    } finally {
+      clearTimeout(timer);
     }
   }
   return false;

@@ -7,14 +7,29 @@ import { get } from "./http";
 
 const IDLE_MS = 20_000;
 
+/** Reads that begin together share one request, because a second one would need a connection of its own. */
+const TOGETHER_MS = 20;
+
 /** Reads the members' metrics ports, which answer without TLS, even before a member knows a leader. */
 export class MetricsClient {
   readonly #idle = new Map<string, { stream: Duplex; timer: NodeJS.Timeout }>();
+  readonly #running = new Map<string, { page: Promise<string>; at: number }>();
 
   constructor(private readonly transport: Transport) {}
 
   /** @throws EtcdError with code `UNAVAILABLE` */
-  async read(pod: PodAddress, path: string, deadlineMs: number): Promise<string> {
+  read(pod: PodAddress, path: string, deadlineMs: number): Promise<string> {
+    const key = `${keyOf(pod)} ${path}`;
+    const running = this.#running.get(key);
+    if (running && performance.now() - running.at <= TOGETHER_MS) return running.page;
+    const page = this.#read(pod, path, deadlineMs).finally(() => {
+      if (this.#running.get(key)?.page === page) this.#running.delete(key);
+    });
+    this.#running.set(key, { page, at: performance.now() });
+    return page;
+  }
+
+  async #read(pod: PodAddress, path: string, deadlineMs: number): Promise<string> {
     const key = keyOf(pod);
     const ask = async (stream: Duplex): Promise<string> => {
       try {

@@ -15,7 +15,13 @@ interface Pool {
  * Calls a method, such as `Maintenance/Status`, with encoded messages. The library keeps the connection open if such a
  * call times out.
  */
-export function rawCall(client: Etcd3, method: string, request: Buffer, options: CallOptions): Promise<Buffer> {
+export function rawCall(
+  client: Etcd3,
+  method: string,
+  request: Buffer,
+  options: CallOptions,
+  signal?: AbortSignal,
+): Promise<Buffer> {
   const { client: pool } = client.maintenance as unknown as { client: Pool };
   const same = (bytes: Buffer) => bytes;
   return pool.withConnection(
@@ -23,9 +29,28 @@ export function rawCall(client: Etcd3, method: string, request: Buffer, options:
     (connection) =>
       new Promise((resolve, reject) => {
         const path = `/etcdserverpb.${method}`;
-        connection.client.makeUnaryRequest(path, same, same, request, connection.metadata, options, (error, answer) =>
-          error ? reject(error) : resolve(answer ?? Buffer.alloc(0)),
+        const call = connection.client.makeUnaryRequest(
+          path,
+          same,
+          same,
+          request,
+          connection.metadata,
+          options,
+          (error, answer) => (error ? reject(error) : resolve(answer ?? Buffer.alloc(0))),
         );
+        signal?.addEventListener("abort", () => call.cancel(), { once: true });
+      }),
+  );
+}
+
+/** Waits until the connection is established, without calling a method. */
+export function connected(client: Etcd3, deadline: number): Promise<void> {
+  const { client: pool } = client.maintenance as unknown as { client: Pool };
+  return pool.withConnection(
+    "Maintenance",
+    (connection) =>
+      new Promise((resolve, reject) => {
+        connection.client.waitForReady(deadline, (error) => (error ? reject(error) : resolve()));
       }),
   );
 }

@@ -21,6 +21,8 @@ export interface ApiRequest {
   retryOn?: readonly number[];
   /** Never retry. */
   once?: boolean;
+  /** See `HttpRequest`. */
+  untilData?: boolean;
   /** Shrinks the response before it is cached. */
   trim?: (answer: unknown) => unknown;
 }
@@ -65,6 +67,10 @@ export class ApiClient {
   /** The API server's current time, in milliseconds since 1970; undefined before its first response. */
   get serverTime(): number | undefined {
     return this.#way.time;
+  }
+
+  get hasCache(): boolean {
+    return this.#memory !== undefined;
   }
 
   /** The same client without its cache. */
@@ -169,7 +175,7 @@ export class ApiClient {
       "user-agent": "pulumi-etcd",
       ...(body && { "content-type": request.contentType ?? "application/json", "content-length": String(body.length) }),
     };
-    return this.#way.send({ url, method: request.method, headers, body }, timeoutMs);
+    return this.#way.send({ url, method: request.method, headers, body, untilData: request.untilData }, timeoutMs);
   }
 }
 

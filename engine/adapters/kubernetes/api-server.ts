@@ -5,6 +5,9 @@ import { type Answer, Connections, type HttpRequest } from "./connections";
 import type { KubeCluster, KubeUser } from "./kubeconfig-file";
 import { type Credentials, Login, type TlsSettings } from "./login";
 
+/** From this round-trip time on, connections are opened before they are needed. */
+const FAR_MS = 30;
+
 /** Access to one API server as one user, shared by requests and port-forwards. */
 export class ApiServer {
   readonly address: string;
@@ -34,7 +37,9 @@ export class ApiServer {
 
   async webSocketOptions(): Promise<Credentials & { agent: Agent }> {
     const { headers, ...tls } = await this.login.credentials();
-    return { headers, ...tls, agent: await this.#connections(tls).agent(false) };
+    const connections = this.#connections(tls);
+    connections.spares.isWanted = this.roundTrip.ms >= FAR_MS;
+    return { headers, ...tls, agent: await connections.agent(false) };
   }
 
   async #send(request: Omit<HttpRequest, "signal">, timeoutMs: number): Promise<Answer> {
@@ -47,7 +52,7 @@ export class ApiServer {
       .send({ ...request, headers: { ...headers, ...request.headers }, signal: limit.signal })
       .finally(() => clearTimeout(timer));
     const [time, at] = [Date.parse(answer.headers.date ?? ""), performance.now()];
-    this.roundTrip.note(at - sent);
+    if (!request.untilData) this.roundTrip.note(at - sent);
     if (time) this.#lastAnswer = { time, at };
     return answer;
   }

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { Agent, request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from "node:http";
-import { type ClientHttp2Session, connect as connectHttp2 } from "node:http2";
+import { type ClientHttp2Session, connect as connectHttp2, constants } from "node:http2";
 import { Agent as HttpsAgent, request as httpsRequest } from "node:https";
 import { isIP } from "node:net";
 import { buffer } from "node:stream/consumers";
@@ -8,6 +8,7 @@ import { connect as connectTls } from "node:tls";
 import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
 import type { Headers, TlsSettings } from "./login";
+import { SpareSockets } from "./spare-sockets";
 
 export interface HttpRequest {
   url: URL;
@@ -15,6 +16,8 @@ export interface HttpRequest {
   headers: Headers;
   body: Buffer | undefined;
   signal: AbortSignal;
+  /** For a watch: a successful response ends with its first bytes, and has no text. */
+  untilData?: boolean | undefined;
 }
 
 export interface Answer {
@@ -33,12 +36,16 @@ const IDLE_MS = 25_000;
 export class Connections {
   #session: Promise<ClientHttp2Session | undefined> | undefined;
   #pool: Promise<Agent> | undefined;
+  /** Used only for HTTPS without a proxy. */
+  readonly spares: SpareSockets;
 
   constructor(
     private readonly server: URL,
     private readonly tls: TlsSettings,
     private readonly proxy: string | undefined,
-  ) {}
+  ) {
+    this.spares = new SpareSockets(tls);
+  }
 
   async send(request: HttpRequest): Promise<Answer> {
     this.#session ??= this.#connect(request.signal);
@@ -67,6 +74,7 @@ export class Connections {
     const { server, proxy, tls } = this;
     const options = { ...tls, keepAlive, ...(keepAlive && { timeout: IDLE_MS, maxSockets: 8 }) };
     const isSecure = server.protocol === "https:";
+    if (!proxy && isSecure && !keepAlive) return this.spares.agent;
     if (!proxy) return isSecure ? new HttpsAgent(options) : new Agent(options);
     // As in Go, the proxy resolves the name.
     if (proxy.startsWith("socks"))
@@ -103,7 +111,7 @@ export class Connections {
     return session;
   }
 
-  async #sendOverPool({ url, body, ...options }: HttpRequest): Promise<Answer> {
+  async #sendOverPool({ url, body, untilData, ...options }: HttpRequest): Promise<Answer> {
     this.#pool ??= this.agent(true);
     const agent = await this.#pool;
     const outgoing = (url.protocol === "https:" ? httpsRequest : httpRequest)(url, { ...options, ...this.tls, agent });
@@ -113,6 +121,10 @@ export class Connections {
     });
     outgoing.end(body);
     const [incoming] = (await once(outgoing, "response")) as [IncomingMessage];
+    if (untilData && incoming.statusCode === 200) {
+      for await (const _ of incoming) break;
+      return { status: 200, headers: incoming.headers, text: "" };
+    }
     return answerOf(incoming.statusCode ?? 0, incoming.headers, await buffer(incoming));
   }
 }
@@ -122,7 +134,8 @@ async function answerOf(status: number, headers: IncomingHttpHeaders, body: Buff
   return { status, headers, text: (isPacked ? await promisify(gunzip)(body) : body).toString() };
 }
 
-function sendOver(session: ClientHttp2Session, { url, method, headers, body, signal }: HttpRequest): Promise<Answer> {
+function sendOver(session: ClientHttp2Session, request: HttpRequest): Promise<Answer> {
+  const { url, method, headers, body, signal, untilData } = request;
   return new Promise((resolve, reject) => {
     const line = { ":method": method, ":path": url.pathname + url.search };
     const stream = session.request({ ...line, ...headers }, { signal, endStream: !body });
@@ -131,7 +144,12 @@ function sendOver(session: ClientHttp2Session, { url, method, headers, body, sig
     stream.on("response", (received) => {
       head = received;
     });
-    stream.on("data", (chunk: Buffer) => chunks.push(chunk));
+    stream.on("data", (chunk: Buffer) => {
+      chunks.push(chunk);
+      if (!untilData || Number(head?.[":status"]) !== 200) return;
+      resolve({ status: 200, headers: head!, text: "" });
+      stream.close(constants.NGHTTP2_CANCEL);
+    });
     stream.on("error", reject);
     // A stream on a broken connection closes like any other, except for its `rstCode`.
     stream.on("close", () => {

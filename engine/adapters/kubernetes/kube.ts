@@ -22,6 +22,7 @@ import { Discovery, type Resource, resourcePath } from "./discovery";
 import { KubeError } from "./error";
 import { type ClusterAccess, serverFor } from "./kubeconfig";
 import { listed } from "./listed";
+import { MemberPods } from "./member-pods";
 import { admitAnew } from "./new-pod";
 import { readPages, withoutBulk } from "./pages";
 import { missingPermissions } from "./permissions";
@@ -45,8 +46,7 @@ interface Lasting {
   kinds: Map<string, Resource>;
   granted: Set<string>;
   release?: number;
-  /** Each workload's last selector, so that the workload and its pods can be read in the same round trip. */
-  selectors: Map<string, string>;
+  pods: MemberPods;
 }
 
 /**
@@ -66,7 +66,7 @@ export class KubeAdapter implements KubePort, KubeStopping, KubeDeleting {
   constructor(access: ClusterAccess | ApiServer, options: ApiClientOptions = {}, lasting?: Lasting) {
     this.#server = serverFor(access);
     this.#api = new ApiClient(this.#server, options);
-    this.#lasting = lasting ?? { kinds: new Map(), granted: new Set(), selectors: new Map() };
+    this.#lasting = lasting ?? { kinds: new Map(), granted: new Set(), pods: new MemberPods() };
     this.#discovery = new Discovery(this.#api, this.#lasting.kinds);
   }
 
@@ -120,19 +120,21 @@ export class KubeAdapter implements KubePort, KubeStopping, KubeDeleting {
   }
 
   async pods(spec: EtcdSpec): Promise<LivePod[]> {
-    const place = `${spec.namespace}/${spec.name}`;
-    const list = (selector: string) => this.list("v1", "Pod", spec.namespace, selector);
-    const last = this.#lasting.selectors.get(place);
+    const list = (selector: string) => this.#lasting.pods.list(this.#api, spec, selector);
+    const last = this.#lasting.pods.selectorOf(spec);
     const [workload, listed] = await Promise.all([this.workload(spec), last === undefined ? [] : list(last)]);
     if (!workload) return [];
     const selector = podSelector(workload.object);
-    this.#lasting.selectors.set(place, selector);
     const candidates = selector === last ? listed : await list(selector);
     const owned = (candidates as unknown as PodObject[]).filter(({ metadata }) =>
       metadata.ownerReferences?.some(({ uid }) => uid === workload.uid),
     );
     const pods = await Promise.all(owned.map((pod) => this.#livePod(spec.namespace, pod)));
     return pods.sort((a, b) => a.ordinal - b.ordinal);
+  }
+
+  nextPodChange(spec: EtcdSpec): Promise<boolean> {
+    return this.#lasting.pods.nextChange(this.#api, spec);
   }
 
   async apply(object: KubeObject, { fieldManager = FIELD_MANAGER, dryRun }: ApplyOptions = {}): Promise<KubeObject> {
@@ -190,7 +192,7 @@ export class KubeAdapter implements KubePort, KubeStopping, KubeDeleting {
     if (!request) return [];
     const query = { ...(labelSelector && { labelSelector }), ...(fieldSelector && { fieldSelector }) };
     const trim = kind === "Node" || kind === "Pod" ? { trim: withoutBulk } : {};
-    const items = await readPages(this.#api, { ...request, query, ...trim }, isEnough);
+    const { items } = await readPages(this.#api, { ...request, query, ...trim }, isEnough);
     return items.map((item) => listed({ ...item, apiVersion, kind }));
   }
 
@@ -318,7 +320,7 @@ export class KubeAdapter implements KubePort, KubeStopping, KubeDeleting {
   ): Promise<boolean> {
     const isLive = async () => (await this.get("v1", "Pod", namespace, pod))?.metadata.uid === uid;
     // An eviction that fails on the uid would still use up the disruption budget for two minutes.
-    if (!(await isLive())) return false;
+    if (!this.#lasting.pods.wasJustListed(uid) && !(await isLive())) return false;
     const path = `${podPath(namespace, pod)}${subresource}`;
     try {
       await this.#api.request({ ...request, path, object: label("Pod", namespace, pod) });

@@ -8,8 +8,13 @@ const PAGE_SIZE = 500;
 const FIRST_SEARCH_SIZE = 50;
 
 interface Page {
-  metadata?: { continue?: string };
+  metadata?: { continue?: string; resourceVersion?: string };
   items?: KubeObject[] | null;
+}
+
+interface WholeList {
+  items: KubeObject[];
+  resourceVersion: string | undefined;
 }
 
 /** Reads a whole list, or stops at the first page with an object that satisfies `isEnough`. */
@@ -17,14 +22,15 @@ export function readPages(
   api: ApiClient,
   request: ApiRequest,
   isEnough?: (object: KubeObject) => boolean,
-): Promise<KubeObject[]> {
-  const read = async (from: ApiClient): Promise<KubeObject[]> => {
+): Promise<WholeList> {
+  const read = async (from: ApiClient): Promise<WholeList> => {
     const all: KubeObject[] = [];
     let place: Record<string, string> = { limit: String(isEnough ? FIRST_SEARCH_SIZE : PAGE_SIZE) };
     for (;;) {
       const { metadata, items } = await from.request<Page>({ ...request, query: { ...request.query, ...place } });
       for (const item of items ?? []) all.push(item);
-      if (!metadata?.continue || (isEnough && items?.some(isEnough))) return all;
+      if (!metadata?.continue || (isEnough && items?.some(isEnough)))
+        return { items: all, resourceVersion: metadata?.resourceVersion };
       place = { limit: String(PAGE_SIZE), continue: metadata.continue };
     }
   };

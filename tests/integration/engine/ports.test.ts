@@ -61,8 +61,8 @@ test("the lint keeps these calls to their functions", () => {
 test("each simulated port has all methods of the real one", async () => {
   const checker = program.getTypeChecker();
   const all = checker.getTypeAtLocation(program.getSourceFile(PROBE).statements.find(ts.isTypeAliasDeclaration));
-  // The port `tls` exists only beside real connections.
-  const ports = all.getProperties().filter(({ name }) => name !== "tls");
+  // The port `tls` exists only beside real connections, and the engine itself adds `reads`.
+  const ports = all.getProperties().filter(({ name }) => !["tls", "reads"].includes(name));
   const methods = ports.flatMap((port) =>
     checker
       .getTypeOfSymbol(port)

@@ -29,6 +29,8 @@ export interface KubeEvents {
 
 /** Kubernetes' API over the simulated world. */
 export class SimulatedKube implements KubePort {
+  #listed = "";
+
   constructor(
     private readonly world: World,
     private readonly events: KubeEvents,
@@ -55,7 +57,21 @@ export class SimulatedKube implements KubePort {
   }
 
   async pods({ name }: Pick<EtcdSpec, "name">) {
-    return name === OLD ? (this.world.old?.pods() ?? []) : this.world.pods.map(livePod);
+    if (name === OLD) return this.world.old?.pods() ?? [];
+    this.#listed = this.#podStates();
+    return this.world.pods.map(livePod);
+  }
+
+  async nextPodChange() {
+    for (let step = 0; step < 5; step++) {
+      this.world.timeline.advance(200);
+      if (this.#podStates() !== this.#listed) break;
+    }
+    return true;
+  }
+
+  #podStates(): string {
+    return this.world.pods.map(({ uid, phase, ready, process }) => [uid, phase, ready, process?.startedAt]).join();
   }
 
   async apply(object: KubeObject, options: ApplyOptions = {}) {

@@ -70,6 +70,23 @@ describeWithEtcd("connections to a member", () => {
     expect(opened).toHaveLength(3);
   });
 
+  test("reads of the metrics that begin together share one request", async () => {
+    await Promise.all([etcd.identity(pod, 5000), etcd.peers(pod, 5000), etcd.roundTrips(pod, 5000)]);
+    expect(opened).toHaveLength(1);
+  });
+
+  test("one that is in use has a successor before it is closed, and an idle one has none", async () => {
+    const idle = { ...pod, uid: "idle" };
+    await etcd.status(pod, 5000);
+    await etcd.status(idle, 5000);
+    await sleep(10_000);
+    await etcd.status(pod, 5000);
+    await sleep(11_000);
+    transport.before = () => Promise.reject(new TransportError("no more connections"));
+    expect((await etcd.status(pod, 5000)).errors).toEqual([]);
+    expect(opened.map(({ destroyed }) => destroyed)).toEqual([true, true, false]);
+  });
+
   test("deadlines grow with the round trip", async () => {
     transport.before = () => sleep(600);
     await expect(etcd.status(pod, 200)).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });

@@ -154,3 +154,11 @@ describe("what kubectl accepts in a kubeconfig", () => {
     expect(tokens()).toEqual(["Bearer t"]);
   });
 });
+
+test("a watch ends at its first bytes, and leaves the connection to the next request", async () => {
+  const api = client();
+  answer = (_, response) => response.write("{");
+  await api.request({ ...GET, untilData: true, once: true });
+  answer = (_, response) => response.end("{}");
+  expect([await api.request(GET), sessions.length]).toEqual([{}, 1]);
+});

@@ -17,6 +17,8 @@ export interface Reply {
   reset?: boolean;
   /** Never answer. */
   silent?: boolean;
+  /** Send the body, but do not end the response. */
+  open?: boolean;
 }
 
 type Handler = Reply | ((request: SeenRequest) => Reply);
@@ -59,7 +61,7 @@ export class FakeApiServer {
         if (reply.reset) incoming.socket.resetAndDestroy();
         if (reply.reset || reply.silent) return;
         outgoing.writeHead(reply.status ?? 200, { "content-type": "application/json", ...reply.headers });
-        outgoing.end(JSON.stringify(reply.body ?? {}));
+        outgoing[reply.open ? "write" : "end"](JSON.stringify(reply.body ?? {}));
       });
     });
     this.server.on("connection", (socket) => {

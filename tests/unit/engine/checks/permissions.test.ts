@@ -28,6 +28,7 @@ const OPTIONAL = [
   "ClusterRole list nodes",
   "Role list resourcequotas",
   "Role create pods",
+  "Role watch pods",
   // Without it, the error has the command that deletes a denied request.
   "Role delete certificaterequests.cert-manager.io",
   "Role list events",

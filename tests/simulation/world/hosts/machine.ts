@@ -99,6 +99,8 @@ export class Machine {
     write: (_hosts: unknown, files: HostFile[]) => this.write(files),
     writeLeaf: (hosts: HostsSpec, name: string, leaf: SecretMaterial) => this.write(leafFiles(hosts, name, leaf)),
     activate: (_hosts: unknown, expected: string) => this.activate(expected),
+    // Simulated members log only to the journal.
+    logFile: () => "",
     unitCheck: () => this.unitFault,
     putBack: () => this.putBack(),
     readFolder: (path: string) => this.folder(path),

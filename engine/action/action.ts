@@ -33,6 +33,8 @@ export interface Action<In = void, Out = void, P extends Ports = Ports> {
   isPlannedOnce?: true;
   /** Set if the action changes nothing in `State`, so that the cluster need not be read again. */
   keepsState?: true;
+  /** Set if `run` may use the reads that came with the `State`. Any other action reads everything anew. */
+  sharesReads?: true;
 }
 
 /** An action that determines for itself whether it has work to do. `engine/update/order.ts` defines when it is checked. */

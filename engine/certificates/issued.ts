@@ -58,6 +58,9 @@ export function issueDeadlineMs({ rollout }: Pick<EtcdSpec, "rollout">): number 
   return (rollout.issueTimeoutSeconds ?? rollout.stepTimeoutSeconds) * 1000;
 }
 
+/** Finding out why a certificate is not issued takes three more round trips, which would slow down an ordinary wait. */
+const USUAL_ISSUE_MS = 3000;
+
 interface Awaited {
   name: string;
   secretName: string;
@@ -80,13 +83,14 @@ export async function awaitCertificate(
   const { ports, spec } = cluster;
   const { namespace } = spec;
   let before = awaited.failedBefore;
+  const explainAt = ports.clock.monotonic() + Math.min(USUAL_ISSUE_MS, issueDeadlineMs(spec) / 2);
   const look = async () => {
     const object = (await cluster.get(CERT_MANAGER, "Certificate", name)) as CertificateObject | undefined;
     if (!object) return "it does not exist";
     before ??= failureMark(object);
     throwIfFailed(cluster, object, before, awaited.probeOf);
     const waiting = notIssued(object);
-    if (waiting) return await explain(ports, namespace, name, waiting);
+    if (waiting) return ports.clock.monotonic() < explainAt ? waiting : await explain(ports, namespace, name, waiting);
     const [secret, material] = await Promise.all([cluster.get("v1", "Secret", secretName), cluster.secret(secretName)]);
     if (!secret || !material) return `Secret ${secretName} does not exist yet`;
     const wrong = wrongIssuer(secret, issuerRef) ?? check(material);

@@ -57,6 +57,7 @@ export async function refreshApplications(cluster: Cluster): Promise<void> {
 
 /** One line for each port on which a member does not serve the certificate from the Secret that it mounts. */
 export async function notServing(cluster: Cluster): Promise<string[]> {
+  cluster.prefetchCredentials();
   const [server, peer, pods] = await Promise.all([leafOf(cluster, "server"), leafOf(cluster, "peer"), cluster.pods()]);
   const wanted = (
     pod: LivePod,

@@ -89,7 +89,7 @@ export class Cluster<P extends Ports = Ports> {
     code: FailureCode,
     what: string,
     look: Poll<T>,
-    options: Partial<Pick<WaitOptions, "deadlineMs" | "intervalMs" | "soon" | "explainsItself" | "work" | "only">> = {},
+    options: Partial<Omit<WaitOptions, "clock" | "code" | "what" | "show">> = {},
   ): Promise<T> {
     const deadlineMs = this.spec.rollout.stepTimeoutSeconds * 1000;
     const show = (line: string): void => this.ports.report.progress?.(line);
@@ -240,6 +240,11 @@ export class Cluster<P extends Ports = Ports> {
   /** The certificate that a member serves on a port, as PEM. `shown`: the client credentials to present. */
   servedCertificate(pod: LivePod, port: number, shown: ClientCredentials | undefined): Promise<string> {
     return this.ports.etcd.servedCertificate(this.podAddress(pod), port, shown, CALL_DEADLINE_MS);
+  }
+
+  /** Opens the connections that later calls will need. Those calls report any failure. */
+  connect(pods: LivePod[]): void {
+    for (const pod of pods) void early(this.status(pod));
   }
 
   async status(pod: LivePod): Promise<MemberStatus> {

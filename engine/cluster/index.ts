@@ -33,6 +33,7 @@ export { hasFormerPassword } from "./previous-password";
 export { codeOf, Refusal, refuse } from "./refusal";
 export { type Replacement, type ReplacementRecord, readReplacement, writeReplacement } from "./replacement";
 export { MADE_FOR } from "./secrets";
+export { readEarly, sharingReads, unshared } from "./shared-reads";
 export { isRegisteredAt, MOST_MEMBERS, namedOrdinal, ordinalOf, readSize, type Size } from "./size";
 export { carryOutSteps, type StepwiseChange } from "./stepwise";
 export { awaitTemplate, refuseForeignTemplate } from "./template";

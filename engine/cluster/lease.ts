@@ -2,7 +2,7 @@ import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { ANY_FAILURE, expected, type Named, PLAIN_READS, type Ports, tolerate } from "../ports";
 import { leaseName, platformPorts } from "./platform-ports";
-import { FatalError, waitFor } from "./wait";
+import { FatalError, failedStep, waitFor } from "./wait";
 
 /** A holder that has not renewed the Lease for this long is considered dead, in seconds. */
 const DURATION_SECONDS = 15;
@@ -128,10 +128,15 @@ class Lease {
 
   /** Failures are ignored: they delay the next update by a few seconds, but must not fail this one. */
   async release(): Promise<void> {
+    const free = (own: LeaseObject): Promise<unknown> =>
+      platformPorts(this.ports).lock.replace({ ...own, spec: { ...own.spec, holderIdentity: "" } });
     try {
+      // A renewal that is still under way would take the Lease again.
+      await this.holding?.catch(failedStep);
+      // The resource version makes this fail if anybody has written since.
+      if (this.written?.metadata.resourceVersion && (await free(this.written).catch(tolerate(...ANY_FAILURE)))) return;
       const live = await this.read();
-      if (live?.spec.holderIdentity !== this.holder) return;
-      await platformPorts(this.ports).lock.replace({ ...live, spec: { ...live.spec, holderIdentity: "" } });
+      if (live?.spec.holderIdentity === this.holder) await free(live);
     } catch (error) {
       // The Lease expires by itself.
       expected(error, ...ANY_FAILURE);

@@ -27,7 +27,9 @@ export interface WaitOptions {
   clock: Pick<Clock, "monotonic" | "paused" | "sleep">;
   deadlineMs: number;
   /** Pause between two calls of `look`, in milliseconds. */
-  intervalMs?: number;
+  intervalMs?: number | (() => number);
+  /** Replaces the pause if it can tell when to look again. Resolves to false if it cannot. */
+  nextChange?: (() => Promise<boolean>) | undefined;
   /** Whether the wait is usually shorter than one interval. If so, polling starts with shorter intervals. */
   soon?: boolean;
   /** What is awaited, such as `etcd-1 to be ready`. */
@@ -93,7 +95,8 @@ export async function waitFor<T>(options: WaitOptions, look: Poll<T>): Promise<T
       explainAt = now() + EXPLAIN.everyMs;
     }
     const share = Math.max(SHORTEST_PAUSE_MS, Math.round((now() - start) / 8));
-    await clock.sleep(soon ? Math.min(intervalMs, share) : intervalMs);
+    const pauseMs = typeof intervalMs === "number" ? intervalMs : intervalMs();
+    if (!(await options.nextChange?.())) await clock.sleep(soon ? Math.min(pauseMs, share) : pauseMs);
   }
 }
 

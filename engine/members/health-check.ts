@@ -37,6 +37,12 @@ export class HealthCheck {
     return this.keep(await this.read(exempt), exempt);
   }
 
+  /** For a wait: renews a verdict early, so that it is still valid when the wait ends. */
+  keepValid(): Promise<ClusterHealth | string> {
+    if (this.last && this.now() - this.last.at > HOLDS_MS / 2) this.forget();
+    return this.ask();
+  }
+
   /** Use before a running member stops or pauses: the others must reach each other and take over its clients' leases. */
   askWithout(name: string, exempt?: string): Promise<ClusterHealth | string> {
     return this.askAbout(name, exempt, [missingLinksWithout, stalledRenewalsWithout]);

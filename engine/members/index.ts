@@ -1,11 +1,12 @@
 export { awaitCaches, CACHED_MS, cachedForMs, createdAfter, pickSuccessor, waitOut } from "./ages";
 export { causeLines, remedyAmong, remedyFor } from "./causes";
+export { DialLog } from "./dial-log";
+export { awaitNames, awaitPeerResolvable } from "./dials";
 export { type ClusterHealth, NO_SPACE, readHealth, unreadyPods, type Voter } from "./health";
 export { HealthCheck, mayVote, votingHealth } from "./health-check";
 export { addLearner, letJoin, notJoined, promote } from "./joining";
 export { isSplit, LeaderWatch, mayHideQuorum, splitAdvice, withSplitAdvice } from "./leaderless";
 export { moveLeader } from "./leadership";
-export { awaitNames, awaitPeerResolvable } from "./links";
 export { type Members, memberAt, readMembers } from "./read";
 export { removeMember } from "./removal";
 export { notForwarding } from "./renewals";

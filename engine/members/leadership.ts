@@ -1,23 +1,21 @@
-import { hasPeerService } from "../../config";
 import { type Cluster, FatalError, type Journal } from "../cluster";
 import type { LivePod } from "../ports";
-import { CACHED_MS, cachedForMs, waitOut } from "./ages";
+import { CACHED_MS, waitOut } from "./ages";
+import type { DialLog } from "./dial-log";
+import { unableToDial } from "./dials";
 import type { ClusterHealth, Voter } from "./health";
 import type { HealthCheck } from "./health-check";
-import { allReport, awaitDialled, missingLinksOf, reportsPeers } from "./links";
+import { missingLinksOf, reportsPeers } from "./links";
 import { cannotDial, notForwarding } from "./renewals";
-import { failedDials, register } from "./url-trial";
 
 /** MoveLeader succeeds quickly or not at all. This is the longest that proposals have to wait. */
 const DEADLINE_MS = 4000;
-
-/** Members dial a new address within this time after DNS has it. */
-const REDIAL_MS = 4000;
 
 /**
  * Transfers leadership to a voter that every other voter can dial. A proposal in flight may be dropped.
  *
  * @param pod The leader's pod, if the health check does not query it.
+ * @param log What the members have reported about their connections so far.
  * @returns The reason to wait, or undefined once the member is not the leader.
  */
 export async function moveLeader(
@@ -25,10 +23,11 @@ export async function moveLeader(
   step: { member: string; successor: string },
   journal: Journal,
   pod?: LivePod,
+  log?: DialLog,
 ): Promise<string | undefined> {
   const { cluster } = health;
   for (let attempt = 1; ; attempt++) {
-    const handover = await prepare(health, step, pod).finally(() => health.forget());
+    const handover = await prepare(health, step, pod, log).finally(() => health.forget());
     if (typeof handover !== "object") return handover;
     const stalled = await handOver(cluster, handover, journal);
     if (stalled.length === 0) return undefined;
@@ -66,6 +65,7 @@ async function prepare(
   health: HealthCheck,
   { member, successor }: { member: string; successor: string },
   pod: LivePod | undefined,
+  log: DialLog | undefined,
 ): Promise<Handover | string | undefined> {
   const { cluster } = health;
   const verdict = await health.ask();
@@ -77,7 +77,7 @@ async function prepare(
   if (!from || !to) return `${successor} cannot become the leader`;
   const handover = { from, to, followers: [from, ...voters.filter((voter) => voter !== to && voter !== asked)] };
   const problem =
-    (await missingLinksOf(cluster, verdict, successor)) ?? (await missingDials(health, verdict, handover));
+    (await missingLinksOf(cluster, verdict, successor)) ?? (await missingDials(health, verdict, handover, log));
   if (problem) return problem;
   const now = await health.ask();
   if (typeof now === "string") return now;
@@ -89,23 +89,13 @@ async function missingDials(
   health: HealthCheck,
   { members }: ClusterHealth,
   { to, followers }: Handover,
+  log: DialLog | undefined,
 ): Promise<string | undefined> {
   const { cluster } = health;
-  const meanwhile = (): Promise<unknown> => Promise.all([health.ask(), cluster.platform.keepAlive()]);
-  const diallers = followers.filter(reportsPeers);
+  const meanwhile = (): Promise<unknown> => Promise.all([health.keepValid(), cluster.platform.keepAlive()]);
   const { peerUrls } = members.find(({ id }) => id === to.id)!;
-  // A Service's address does not change, so waiting would not change what the members report.
-  const mayReport = !hasPeerService(cluster.spec, to.pod.ordinal, peerUrls) || (await allReport(cluster, diallers, to));
-  if (mayReport && (await awaitDialled(cluster, diallers, to, cachedForMs(cluster, [to.pod]) + REDIAL_MS, meanwhile)))
-    return undefined;
-  // Test with new dials, because a dial that fails late can leave a connected peer marked inactive forever.
-  const failed = await failedDials(
-    cluster,
-    diallers,
-    [await register(cluster, [to.pod], to, peerUrls)],
-    peerUrls.length > 1,
-  );
-  return failed.length > 0 ? cannotDial(failed.map(({ from }) => from.pod.name).sort(), to.pod.name) : undefined;
+  const failed = await unableToDial(cluster, followers.filter(reportsPeers), { to, peerUrls }, meanwhile, log);
+  return failed.length > 0 ? cannotDial(failed.map(({ pod }) => pod.name).sort(), to.pod.name) : undefined;
 }
 
 /**

@@ -27,10 +27,61 @@ export interface Dial {
   to: Registration;
 }
 
-/**
- * Call this right after `register`. Returns the dials that did not reach a member at its first URL and pass all of
- * etcd's peer checks. With `orSecond` the second URL counts too; its probe comes late if the first probe timed out.
- */
+/** By then, every member has stopped its previous probes. */
+const RESTARTED_MS = 500;
+
+/** The time until the last report that can count: that of the second URL, whose probe is late if the first timed out. */
+const LONGEST_MS = 4 * REPORT_MS;
+
+/** Finds out which members reach the newly registered ones at their first URL, and pass all of etcd's peer checks. */
+export class UrlTrial {
+  /** The sums in each pod's first reading, by its uid. */
+  private readonly before = new Map<string, Record<string, number>>();
+  private readonly reached = new Set<string>();
+
+  /** With `orSecond`, the second URL counts too. */
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly registered: Registration[],
+    private readonly orSecond = false,
+  ) {}
+
+  /** Whether a reading can still show a successful dial. */
+  get isOpen(): boolean {
+    return this.registered.some((to) => this.isInTime(to));
+  }
+
+  /** Whether the dials that have succeeded are recent enough to rely on. */
+  get isValid(): boolean {
+    return this.registered.every(({ at }) => this.now() < at + LONGEST_MS);
+  }
+
+  async read(diallers: LivePod[]): Promise<void> {
+    if (this.registered.some(({ at }) => this.now() < at + RESTARTED_MS)) return;
+    const read = async (pod: LivePod): Promise<void> => {
+      const sums = await this.cluster.roundTrips(pod);
+      const before = this.before.get(pod.uid) ?? sums;
+      this.before.set(pod.uid, before);
+      for (const to of this.registered)
+        if (this.isInTime(to) && (sums[to.id] ?? 0) > (before[to.id] ?? 0)) this.reached.add(`${pod.uid} ${to.id}`);
+    };
+    await Promise.all(diallers.map(read));
+  }
+
+  hasReached(from: Voter, to: Voter): boolean {
+    return this.reached.has(`${from.pod.uid} ${to.id}`);
+  }
+
+  private isInTime({ at }: Registration): boolean {
+    return this.now() < at + (this.orSecond ? LONGEST_MS : 2 * REPORT_MS);
+  }
+
+  private now(): number {
+    return this.cluster.ports.clock.monotonic();
+  }
+}
+
+/** Call this right after `register`. Returns the dials that failed the `UrlTrial`. */
 export async function failedDials(
   cluster: Cluster,
   diallers: Voter[],
@@ -38,23 +89,17 @@ export async function failedDials(
   orSecond = false,
 ): Promise<Dial[]> {
   const { clock } = cluster.ports;
-  const read = async (): Promise<(dial: Dial) => number> => {
-    const [, ...sums] = await Promise.all([
-      cluster.platform.keepAlive(),
-      ...diallers.map(({ pod }) => cluster.roundTrips(pod)),
-    ]);
-    return ({ from, to }) => sums[diallers.indexOf(from)]![to.id] ?? 0;
-  };
-  // By then, every member has stopped its previous probes.
-  await clock.sleep(500);
-  const before = await read();
+  const trial = new UrlTrial(cluster, registered, orSecond);
+  const read = (): Promise<unknown> =>
+    Promise.all([cluster.platform.keepAlive(), trial.read(diallers.map(({ pod }) => pod))]);
+  await clock.sleep(RESTARTED_MS);
+  await read();
   await waitOut(cluster, registered[0]!.at + REPORT_MS - clock.monotonic());
-  const isInTime = ({ to }: Dial): boolean => clock.monotonic() < to.at + (orSecond ? 4 : 2) * REPORT_MS;
   let open = registered.flatMap((to) => diallers.filter(({ id }) => id !== to.id).map((from) => ({ from, to })));
-  while (open.some(isInTime)) {
+  while (open.length > 0 && trial.isOpen) {
     await clock.sleep(400);
-    const now = await read();
-    open = open.filter((dial) => !(isInTime(dial) && now(dial) > before(dial)));
+    await read();
+    open = open.filter(({ from, to }) => !trial.hasReached(from, to));
   }
   return open;
 }

@@ -1,7 +1,7 @@
 import type { Stage } from "../../manifests";
-import { type Cluster, DeadlineError, restoreFromCopy, watchingMemberProgress } from "../cluster";
+import { type Cluster, DeadlineError, isOnKubernetes, restoreFromCopy, watchingMemberProgress } from "../cluster";
 import { guardBootstrap, isUnknownMember, replaceAdvice, waitsForConfigMap, withAdvice } from "../data";
-import type { LivePod } from "../ports";
+import { ANY_FAILURE, type LivePod, tolerate } from "../ports";
 import type { FollowedTemplate } from "./followed-template";
 
 /** Waits until a pod's replacement is ready with this template and stage. Every poll passes all pods to `watch`. */
@@ -28,8 +28,12 @@ export function awaitNewPod(
     if (!pod.ready) return withAdvice(cluster, pod, "its pod is not ready");
     return { done: undefined };
   };
+  const nextChange = async (): Promise<boolean> => {
+    const watched = isOnKubernetes(cluster) ? cluster.ports.kube.nextPodChange?.(cluster.spec) : undefined;
+    return (await watched?.catch(tolerate(...ANY_FAILURE))) ?? false;
+  };
   return cluster
-    .wait("ETCD_MEMBER_NOT_READY", `${name} to be ready`, look, watchingMemberProgress(cluster))
+    .wait("ETCD_MEMBER_NOT_READY", `${name} to be ready`, look, { ...watchingMemberProgress(cluster), nextChange })
     .catch(async (error: Error) => {
       if (!(error instanceof DeadlineError) || !(await isUnknownMember(cluster, name))) throw error;
       throw new DeadlineError(

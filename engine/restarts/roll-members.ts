@@ -1,12 +1,13 @@
 import { type EtcdSpec, keepingPeerService, peerUrl } from "../../config";
 import { PLAIN, type Stage, stageOf, TEMPLATE_HASH } from "../../manifests";
-import { type Journal, type Observation, votersOf } from "../cluster";
+import { type Journal, type Observation, unshared, votersOf } from "../cluster";
 import { guardBootstrap } from "../data";
-import { awaitNames } from "../members";
+import { awaitNames, DialLog } from "../members";
 import type { RollingRestart } from "../plan";
 import type { Member } from "../ports";
 import { afterRestarts } from "./after-restarts";
 import { type MemberState, memberStates } from "./member-states";
+import { RestartObserver } from "./observer";
 import { NO_PLAN, type Plan, planRollout } from "./plan";
 import { hashOf, type Rendering, renderStage } from "./render";
 import { Rollback } from "./rollback";
@@ -49,19 +50,29 @@ export async function rollMembers(
   final: boolean,
   previous?: EtcdSpec,
 ): Promise<void> {
+  const { cluster } = observation;
+  if (plan.rollingRestarts.length > 0) cluster.prefetchCredentials();
   await refuseVersion(observation, plan);
+  const [observer, dials] = [new RestartObserver(cluster, observation), new DialLog(cluster)];
   // An earlier update may have ended a moment ago, with every member on both schemes.
   let servesBoth = memberStates(rendering.spec, observation).every(({ stage }) => stage.client === "bridge");
   for (const planned of plan.rollingRestarts) {
     const { to } = planned.rolling;
     const manifest = renderStage(rendering, to, planned.intermediate || !final);
-    await guardBootstrap(observation.cluster, to.peer);
-    // Wait for DNS, or clients behind a DNS cache would never get to see all members accept both schemes.
-    if (servesBoth && to.client !== "bridge") await awaitNames(observation.cluster);
-    const history = { rendering, previous, workload: observation.workload };
-    const rollback = new Rollback(observation.cluster, manifest, history, journal);
-    await new RollingRestarter(observation.cluster, planned, manifest, journal, rollback).run().catch(async (error) => {
-      throw await rollback.after(error);
+    await guardBootstrap(cluster, to.peer);
+    await unshared(cluster.ports, async () => {
+      // Wait for DNS, or clients behind a DNS cache would never get to see all members accept both schemes.
+      if (servesBoth && to.client !== "bridge") await awaitNames(cluster, dials);
+      const rollback = new Rollback(
+        cluster,
+        manifest,
+        { rendering, previous, workload: observation.workload },
+        journal,
+      );
+      const restarter = new RollingRestarter(cluster, planned, manifest, journal, rollback, observer, dials);
+      await restarter.run().catch(async (error) => {
+        throw await rollback.after(error);
+      });
     });
     servesBoth = to.client === "bridge";
   }

@@ -1,25 +1,26 @@
 import { type FailureCode, peerUrl, type Scheme } from "../../config";
 import { type KubeObject, peerScheme } from "../../manifests";
-import { awaitTemplate, type Cluster, early, FatalError, type Journal, watchingMemberProgress } from "../cluster";
-import { fixedByRestart, keepsVolume } from "../data";
+import { awaitTemplate, type Cluster, FatalError, type Journal, watchingMemberProgress } from "../cluster";
+import { keepsVolume } from "../data";
 import {
   awaitPeerResolvable,
+  type DialLog,
   HealthCheck,
+  mayVote,
   moveLeader,
-  readHealth,
   stopMember,
   tryStop,
   unreadyPods,
   votingHealth,
 } from "../members";
 import { displayText, type MoveLeader, type RestartAction } from "../plan";
-import { expected, type LivePod } from "../ports";
+import type { LivePod } from "../ports";
 import { awaitPodObjects } from "../scheduling";
 import { decide, isFullyHealthy, type RestartObservation, type Wait } from "./decide";
 import { isDown } from "./down";
 import { FollowedTemplate } from "./followed-template";
-import { memberStates } from "./member-states";
 import type { RestartTarget } from "./next-step";
+import type { RestartObserver } from "./observer";
 import { BOTH_SCHEMES, urlsWith } from "./peer-urls";
 import type { PlannedRestart } from "./plan";
 import { rollingStep } from "./plan";
@@ -27,7 +28,7 @@ import { templateHash } from "./render";
 import { awaitNewPod } from "./restart";
 import type { Rollback } from "./rollback";
 import { NO_ANSWER_TIMEOUT_MS } from "./version-steps";
-import { type LiveVersions, readVersions, startProblem } from "./versions";
+import { type LiveVersions, startProblem } from "./versions";
 
 /** A step, and the observation that it was based on. */
 interface DecidedStep {
@@ -44,6 +45,8 @@ export class RollingRestarter {
   private last: RestartAction | undefined;
   /** The member that most recently handed over leadership. */
   private previousLeader: string | undefined;
+  /** The uid of the last new pod to which a connection was opened early. */
+  private greeted: string | undefined;
   /** The member whose new pod is ready. Its restart is complete when the whole cluster is healthy. */
   private restarted: { member: string; startedAt: number } | undefined;
 
@@ -53,6 +56,8 @@ export class RollingRestarter {
     private readonly manifest: KubeObject,
     private readonly journal: Journal,
     private readonly rollback: Rollback,
+    private readonly observer: RestartObserver,
+    private readonly dials: DialLog,
   ) {
     const urlOf = (ordinal: number, scheme: Scheme): string => peerUrl(cluster.spec, ordinal, scheme);
     this.target = { to: plan.rolling.to, hash: templateHash(manifest)!, peerUrl: urlOf };
@@ -112,23 +117,11 @@ export class RollingRestarter {
   }
 
   private async observe(check: HealthCheck): Promise<RestartObservation> {
-    const { cluster } = this;
-    const [workload, pods] = await Promise.all([cluster.workload(), cluster.pods()]);
-    this.template?.follow(workload);
-    const listed = early(cluster.members(pods));
-    const versions = early(readVersions(cluster, pods));
-    const down = await fixedByRestart(
-      cluster,
-      memberStates(cluster.spec, { pods }).filter(({ ready }) => !ready),
-    );
-    const health = await readHealth(cluster, down, [], [], { workload, pods, members: listed });
-    check.keep(health, down);
-    const answer = await listed.catch((error) => expected(error, "no-answer"));
-    const members = answer instanceof Error ? undefined : answer;
-    const silence = answer instanceof Error && pods.some(({ ready }) => ready) ? answer.message : undefined;
-    const states = memberStates(cluster.spec, { workload, pods, members });
-    const state = { members: states, leader: health.leader, templateSet: this.template !== undefined };
-    return { workload, pods, members: members ?? [], silence, versions: await versions, state, down, health };
+    if (this.restarted) this.dials.watch(this.observer.pods);
+    const observed = await this.observer.observe(this.template !== undefined);
+    this.template?.follow(observed.workload);
+    check.keep(observed.health, observed.down);
+    return observed;
   }
 
   private explain(wait: Wait, { health, pods, silence }: RestartObservation): string {
@@ -203,7 +196,13 @@ export class RollingRestarter {
       turn,
       "ETCD_MEMBERSHIP_BLOCKED",
       `the peer URLs of ${step.member} to be registered`,
-      async ({ pods }) => ({ done: await cluster.setPeerUrls(pods, member.id, urls) }),
+      async ({ pods }) => {
+        await cluster.setPeerUrls(pods, member.id, urls);
+        const pod = pods.find(({ name, ready }) => name === step.member && ready);
+        if (pod && step.kind === "register-final")
+          this.dials.registered({ id: member.id, pod, at: cluster.ports.clock.monotonic() });
+        return { done: undefined };
+      },
     );
     this.journal.note(rollingStep(this.plan.rolling, step), "RestartEtcdPods");
   }
@@ -213,7 +212,7 @@ export class RollingRestarter {
     // A leader whose pod is not ready would never pass the usual health check, so check only etcd itself.
     const health = turn.observed.down === member ? votingHealth(this.cluster) : turn.health;
     await this.cluster.wait("ETCD_QUORUM_AT_RISK", `leadership to move from ${member} to ${successor}`, async () => {
-      const problem = await moveLeader(health, step, this.journal);
+      const problem = await moveLeader(health, step, this.journal, undefined, this.dials);
       if (problem) await this.handleFailingPods(await this.cluster.pods(), false);
       return problem ?? { done: undefined };
     });
@@ -252,10 +251,22 @@ export class RollingRestarter {
         return;
       }
     }
-    await awaitNewPod(this.cluster, { name: member, uid: pod?.uid }, template, this.target.to, (now) =>
-      this.handleFailingPods(now, true),
-    );
+    await awaitNewPod(this.cluster, { name: member, uid: pod?.uid }, template, this.target.to, (now) => {
+      this.prepareNextStep(now, member, pod?.uid);
+      return this.handleFailingPods(now, true);
+    });
     this.restarted = { member, startedAt };
+  }
+
+  /** Uses the time in which a member starts: connects to it, and begins to read the connections between the members. */
+  private prepareNextStep(pods: LivePod[], member: string, oldUid: string | undefined): void {
+    this.observer.pods = pods;
+    const running = pods.filter((pod) => mayVote(pod) && pod.uid !== oldUid);
+    const started = running.find(({ name }) => name === member);
+    if (started || this.dials.hasOpenTrial) this.dials.watch(running);
+    if (!started || started.ready || started.uid === this.greeted) return;
+    this.greeted = started.uid;
+    this.cluster.connect(running);
   }
 
   private async stop(

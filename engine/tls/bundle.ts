@@ -1,4 +1,4 @@
-import type { EtcdSpec } from "../../config";
+import type { EtcdSpec, IssuerRef } from "../../config";
 import { certificateOf } from "../../config";
 import { renderTrustBundle, TRUST_BUNDLE_KEY } from "../../manifests";
 import { type Action, hasTlsMembers, type State, type Update } from "../action";
@@ -9,7 +9,15 @@ import {
   rootWarnings,
   type TrustChange,
 } from "../certificates";
-import { FatalError, isOnKubernetes, type KubeCluster, readTrustedCas, refuse, writeBundle } from "../cluster";
+import {
+  FatalError,
+  isOnKubernetes,
+  type KubeCluster,
+  readEarly,
+  readTrustedCas,
+  refuse,
+  writeBundle,
+} from "../cluster";
 import type { PlanStep } from "../plan";
 import {
   currentCa,
@@ -19,6 +27,7 @@ import {
   issuerPath,
   issuersOf,
   learnCa,
+  peekIssuer,
   readGiven,
   toleratedOutages,
 } from "../sources";
@@ -30,6 +39,7 @@ import { predictCas } from "./predicted-cas";
 /** Finds the CAs of a spec's certificates. Undefined if a preview cannot know them. */
 export const discoverCas: Action<EtcdSpec, Trust | undefined> = {
   keepsState: true,
+  sharesReads: true,
   readOnly: assumedCas,
 
   async plan(planning, spec) {
@@ -59,6 +69,7 @@ export const discoverCas: Action<EtcdSpec, Trust | undefined> = {
         if (alias === "server" || alias === "client")
           probes[alias] = { path: issuerPath(spec, ref), material, commonName };
       });
+      readAheadOfProofs(issuing, ref);
       running.journal.note({ kind: "ask-issuer", issuer: ref }, "CertificateSynced");
       return ca;
     });
@@ -76,6 +87,16 @@ export const discoverCas: Action<EtcdSpec, Trust | undefined> = {
   },
 };
 
+/** Sends together what the checks of the new CA read one after another. */
+function readAheadOfProofs(cluster: KubeCluster, ref: IssuerRef): void {
+  const { ports, platform, spec } = cluster;
+  readEarly(ports, () => [
+    cluster.withSpec(spec).loadCredentials(),
+    platform.certificates.mounted?.(spec, []),
+    peekIssuer(ports, spec.namespace, ref),
+  ]);
+}
+
 /** An unavailable issuer may come back with any CA in the trust bundle, so keep them all. */
 async function despite(outages: IssuerOutage[], update: Update, trust: Trust): Promise<Trust> {
   if (outages.length === 0) return trust;
@@ -84,6 +105,7 @@ async function despite(outages: IssuerOutage[], update: Update, trust: Trust): P
 }
 
 export const setBundle: Action<Trust> = {
+  sharesReads: true,
   readOnly: "plan",
   plan: async (planning, bundle) => ({
     steps: bundleSteps(await planning.look(), bundle),
@@ -91,7 +113,12 @@ export const setBundle: Action<Trust> = {
   }),
 
   async run(running, bundle) {
-    const steps = bundleSteps(await running.look(), bundle);
+    const state = await running.look();
+    const steps = bundleSteps(state, bundle);
+    // Calls that trust other CAs need new connections.
+    const { cluster, pods } = state.observation;
+    if (steps.length > 0 && hasTlsMembers(state.observation))
+      cluster.trusting(bundle.pem!).connect(pods.filter(({ ready }) => ready));
     await writeBundle(running.cluster, bundle.pem!);
     if (steps.length > 0) await refreshApplications(running.cluster);
     for (const step of steps) running.journal.note(step, "CertificateSynced");

@@ -21,6 +21,7 @@ const MANAGER = "pulumi-etcd-trust";
 export const repairCaFiles: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
+  sharesReads: true,
   readOnly: "assume",
   assume: async () => ({}),
 
@@ -44,6 +45,7 @@ export const repairCaFiles: KubeAction = {
 export const syncCaFiles: KubeAction<void, boolean | undefined> = {
   needsKubernetes: true,
   keepsState: true,
+  sharesReads: true,
   readOnly: "plan",
   plan: async () => ({ result: false }),
 

@@ -13,6 +13,7 @@ import { formerLeaves, heldRequest, previousIssuer } from "./pause";
 export const restoreOldServerCert: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
+  sharesReads: true,
   readOnly: "assume",
   assume: async () => ({}),
 

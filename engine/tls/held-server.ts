@@ -42,6 +42,7 @@ export async function replacesServerCa(update: Update, finalCas: Trust): Promise
 export const mustHold: KubeAction<Trust, boolean | undefined> = {
   needsKubernetes: true,
   keepsState: true,
+  sharesReads: true,
   // The plan for GitOps ignores `tls.pauseCAChange`.
   readOnly: "plan",
   plan: async (planning, finalCas) => ({ result: await hasWaitingClients(planning, finalCas) }),

@@ -21,6 +21,7 @@ export interface LastLeaves {
 
 export const findLastLeaves: Action<void, LastLeaves | undefined> = {
   keepsState: true,
+  sharesReads: true,
   // Hidden Secrets would count as missing.
   readOnly: "skip",
   plan: async (planning) => ({ result: await lastLeaves(planning) }),

@@ -11,6 +11,7 @@ import {
   writePlaceholders,
 } from "../certificates";
 import { assertSecretPermissions } from "../checks";
+import { unshared } from "../cluster";
 import { guardBootstrap } from "../data";
 import type { PlanStep } from "../plan";
 import type { KubePorts } from "../ports";
@@ -25,6 +26,7 @@ export const deleteTestCertificates: KubeAction = {
   needsKubernetes: true,
   isPlannedOnce: true,
   keepsState: true,
+  sharesReads: true,
   readOnly: "assume",
   plan: async ({ cluster }) => ({ steps: (await hasProbes(cluster)) ? [{ kind: "delete-probes" }] : [] }),
   assume: async () => ({}),
@@ -37,6 +39,7 @@ export const deleteTestCertificates: KubeAction = {
 /** Deletes the copy of the old server certificate, and the Secrets that a killed update created for another source. */
 export const dropSecrets: KubeAction = {
   needsKubernetes: true,
+  sharesReads: true,
   readOnly: "plan",
 
   async plan(planning) {
@@ -49,7 +52,7 @@ export const dropSecrets: KubeAction = {
   async run(running) {
     const { cluster, journal } = running;
     const secrets = await toDrop(running);
-    for (const secret of secrets) await releaseSecret(cluster.ports, secret);
+    for (const secret of secrets) await unshared(cluster.ports, () => releaseSecret(cluster.ports, secret));
     const names = secrets.map(({ secretName }) => secretName);
     for (const step of dropSteps(cluster.spec, names)) journal.note(step, "CertificateSynced");
   },
@@ -70,6 +73,7 @@ function dropSteps(spec: EtcdSpec, names: string[]): PlanStep[] {
 /** Restores and reissues Certificates as the spec or their state requires. Returns whether any certificate is new. */
 export const reissueCertificates: KubeAction<Trust | undefined, boolean | undefined> = {
   needsKubernetes: true,
+  sharesReads: true,
   readOnly: "assume",
 
   async plan({ cluster, previous }, finalCas) {
@@ -115,6 +119,7 @@ export const copyLeaves: KubeAction = {
 
 /** Waits until every member serves the certificates that are in its Secrets. */
 export const awaitNewCertificates: Action = {
+  sharesReads: true,
   readOnly: "plan",
   plan: async () => ({ steps: [{ kind: "await-serving" }], after: { answers: true } }),
 
@@ -131,6 +136,7 @@ export const awaitNewCertificates: Action = {
 /** Whether every member already serves the certificates in its Secrets. */
 const checkServing: Action<void, boolean> = {
   keepsState: true,
+  sharesReads: true,
   readOnly: "assume",
   plan: async (planning) => ({ result: await isServing(planning) }),
   assume: async () => ({ result: true }),

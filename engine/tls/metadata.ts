@@ -15,6 +15,7 @@ interface Target {
 export const syncMetadata: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
+  sharesReads: true,
   readOnly: "plan",
 
   plan: async (planning) => ({

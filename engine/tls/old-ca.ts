@@ -18,6 +18,7 @@ import { predictCas } from "./predicted-cas";
 export const warnOfOldCa: KubeAction<Trust | undefined> = {
   needsKubernetes: true,
   keepsState: true,
+  sharesReads: true,
   readOnly: "assume",
   assume: async () => ({}),
   plan: async (planning, finalCas) => ({ warnings: await findWarnings(planning, finalCas) }),

@@ -23,6 +23,7 @@ import { findLastLeaves, issueTemporary, type LastLeaves, temporarySteps } from 
 export const renewExpired: KubeAction<RenewalPhase> = {
   needsKubernetes: true,
   keepsState: true,
+  sharesReads: true,
   readOnly: "assume",
 
   async plan(planning, when) {
@@ -43,6 +44,7 @@ export const renewExpired: KubeAction<RenewalPhase> = {
  */
 export const findBrokenTrust: Action<{ wanted: Trust | undefined; phase: RenewalPhase }, Finding> = {
   keepsState: true,
+  sharesReads: true,
   readOnly: "assume",
 
   async plan(planning, { wanted, phase }) {

@@ -34,6 +34,7 @@ interface RestartWork {
 
 /** Restarts the members according to a plan. */
 const restartMembers: Action<RestartWork> = {
+  sharesReads: true,
   readOnly: "plan",
 
   async plan(planning, { plan, rendering }) {

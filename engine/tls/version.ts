@@ -26,6 +26,7 @@ function unknownVersion(): string {
 /** Prepares the cluster for a new etcd version before the first member runs it. Returns the steps for afterwards. */
 export const beforeVersion: Action<Plan, VersionStep[]> = {
   keepsState: true,
+  sharesReads: true,
   readOnly: "assume",
   plan: (planning, plan) => planPreparation(planning, plan, reportedVersions),
   assume: (planning, plan) => planPreparation(planning, plan, assumedVersions),
@@ -41,6 +42,7 @@ export const beforeVersion: Action<Plan, VersionStep[]> = {
 /** Runs the steps that `beforeVersion` returned, and waits until the cluster version is the new one. */
 export const afterVersion: Action<VersionStep[]> = {
   keepsState: true,
+  sharesReads: true,
   readOnly: "plan",
   plan: async (_, left) => ({ steps: left }),
 

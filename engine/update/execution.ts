@@ -9,11 +9,22 @@ import {
   type UpdateRequest,
 } from "../action";
 import { explainFailure } from "../checks";
-import { Cluster, Journal, lastingProblem, type Observation, Refusal, type UpdateRecord, withLease } from "../cluster";
+import {
+  Cluster,
+  Journal,
+  lastingProblem,
+  type Observation,
+  Refusal,
+  sharingReads,
+  type UpdateRecord,
+  unshared,
+  withLease,
+} from "../cluster";
 import { withSplitAdvice } from "../members";
 import type { KubePorts } from "../ports";
 import { NO_REQUESTS, type RequestKind, type Review, recordReview, reviewRequests } from "../requests";
 import { REQUEST_RULES } from "./order";
+import { readAheadOfSteps } from "./read-ahead";
 
 /** Runs an update. Each action records the steps that it completes. */
 export class Execution implements Running {
@@ -30,7 +41,10 @@ export class Execution implements Running {
   ) {}
 
   async look(): Promise<State> {
-    this.state ??= await this.cluster.despiteOutage(() => lookAt(this.cluster, this.request, this.previous));
+    this.state ??= await this.cluster.despiteOutage(() => {
+      readAheadOfSteps(this.cluster);
+      return lookAt(this.cluster, this.request, this.previous);
+    });
     return this.state;
   }
 
@@ -40,6 +54,7 @@ export class Execution implements Running {
 
   forget(): void {
     this.state = undefined;
+    this.cluster.ports.reads?.forget();
   }
 
   async whileAnswering<T>(find: (observation: Observation) => Promise<T[]>): Promise<T[]> {
@@ -72,9 +87,10 @@ export class Execution implements Running {
 
   async do<In, Out>(action: Action<In, Out>, input?: In): Promise<Out> {
     if (!appliesTo(this.cluster, action)) return undefined as Out;
-    const result = await action.run(this, input as In);
+    const run = (): Promise<Out> => action.run(this, input as In);
+    const result = await (action.sharesReads ? run() : unshared(this.cluster.ports, run));
     this.done.add(action);
-    if (!action.keepsState) this.forget();
+    if (!action.keepsState) this.state = undefined;
     return result;
   }
 
@@ -98,7 +114,14 @@ export async function execute<T>(
   const { spec, holder, firstRecord } = request;
   try {
     return await withLease(ports, spec, holder, (guarded) =>
-      run(new Execution(new Cluster(guarded, spec), request, previous, new Journal(guarded, spec, firstRecord))),
+      run(
+        new Execution(
+          new Cluster(sharingReads(guarded), spec),
+          request,
+          previous,
+          new Journal(guarded, spec, firstRecord),
+        ),
+      ),
     );
   } catch (error) {
     await withSplitAdvice(new Cluster(ports, spec), error);

@@ -16,6 +16,7 @@ import { type Findings, withLockouts, withPlan } from "./findings";
 import { findLockouts } from "./lockout";
 import { beforeCertificates } from "./order";
 import { checkPods } from "./pods";
+import { readAheadOfCertificates } from "./read-ahead";
 import { relabelKeptObjects } from "./relabel";
 import { planTokens } from "./tokens";
 
@@ -111,6 +112,7 @@ export function extendTrust(ports: KubePorts, request: TrustRequest): Promise<Tr
 
 async function runFirstHalf(execution: Execution, request: TrustRequest): Promise<TrustOutcome> {
   const { cluster, journal } = execution;
+  readAheadOfCertificates(cluster);
   await awaitAddedPodObjects(cluster, false);
   await assertGivenSecrets(cluster as KubeCluster, request.previous);
   await relabelKeptObjects(execution);

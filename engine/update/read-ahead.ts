@@ -11,12 +11,21 @@ import {
   spreadNotes,
   supportingObjectsOf,
 } from "../checks";
-import { CALL_DEADLINE_MS, type KubeCluster, observe, readBundle, runningUpdate } from "../cluster";
+import {
+  CALL_DEADLINE_MS,
+  type Cluster,
+  isOnKubernetes,
+  type KubeCluster,
+  observe,
+  readBundle,
+  readEarly,
+  runningUpdate,
+} from "../cluster";
 import { bootstrapDrift, readClaim } from "../data";
 import { readStorage } from "../operations/defragment";
 import { readLedger } from "../requests";
 import { readVersions } from "../restarts";
-import { hasProbes, sourceOf } from "../sources";
+import { hasProbes, issuerOutages, sourceOf } from "../sources";
 import { readTrustAhead } from "../tls";
 
 /**
@@ -58,5 +67,38 @@ async function askMembers(asked: KubeCluster): Promise<void> {
     readStorage(cluster, pods),
     readVersions(cluster, pods),
     spreadNotes(cluster, pods),
+  ]);
+}
+
+/** Sends the reads of the decisions that follow an update's look at the cluster along with that look. */
+export function readAheadOfSteps(cluster: Cluster): void {
+  if (!isOnKubernetes(cluster)) return;
+  const { spec, platform } = cluster;
+  const askVersions = async (): Promise<unknown> => {
+    const [workload, pods] = await Promise.all([cluster.workload(), cluster.pods()]);
+    return readVersions(cluster.asRenderedIn(workload), pods);
+  };
+  readEarly(cluster.ports, () => [
+    askVersions(),
+    platform.ledger.read(spec),
+    platform.members.bootstrap?.(spec),
+    platform.certificates.mounted?.(spec, []),
+    ...Array.from({ length: spec.replicas }, (_, ordinal) => readClaim(cluster, ordinal)),
+  ]);
+}
+
+/**
+ * Sends the first reads of either half of an update together. Secrets are left out, because each must be read after
+ * its Certificate.
+ */
+export function readAheadOfCertificates(cluster: Cluster): void {
+  if (!isOnKubernetes(cluster)) return;
+  const { spec } = cluster;
+  const issued = ownCertificates(spec.tls).filter(({ issuerRef }) => issuerRef !== undefined);
+  readEarly(cluster.ports, () => [
+    hasProbes(cluster),
+    issuerOutages(cluster),
+    readBundle(cluster),
+    ...issued.map(({ alias }) => cluster.get(CERT_MANAGER, "Certificate", certificateName(spec, alias))),
   ]);
 }

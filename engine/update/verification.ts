@@ -4,6 +4,7 @@ import { explainFailure } from "../checks";
 import {
   CALL_DEADLINE_MS,
   type Cluster,
+  early,
   FatalError,
   type KubeCluster,
   lateChange,
@@ -121,13 +122,14 @@ export async function inspectMembership(cluster: Cluster, probeRefusals = true):
       ({ name, id }) => `${name || id}: is in the member list, but ${keyName("replicas")} is ${spec.replicas}`,
     ),
   );
+  const bundle = spec.tls && early(readBundle(cluster));
   const access = probeRefusals ? await Promise.all(pods.map((pod) => checkAccess(cluster, pod))) : [];
   reasons.push(...access.flat());
   const members = verdict.members
     .filter((member) => ordinalOf(spec, member) !== undefined)
     .map(({ name, id, peerUrls, clientUrls }) => ({ name, id, peerUrls, clientUrls }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
-  const facts = await describe(cluster, members);
+  const facts = describe(cluster, members, await bundle);
   return { reasons, facts, ...(changed && { changed: outdated(changed, workload) }), ...byOthers };
 }
 
@@ -177,9 +179,7 @@ async function attempts(cluster: Cluster, pod: LivePod): Promise<Attempt[]> {
   return [plaintext, anonymous];
 }
 
-async function describe(cluster: Cluster, members: MemberFacts[]): Promise<MembershipFacts> {
-  const { spec } = cluster;
-  const bundle = spec.tls && (await readBundle(cluster));
+function describe({ spec }: Cluster, members: MemberFacts[], bundle: string | undefined): MembershipFacts {
   return {
     endpoints: endpointsOf(spec),
     members,

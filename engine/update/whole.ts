@@ -10,7 +10,7 @@ import {
   issuerWarnings,
   refuseForeign,
 } from "../checks";
-import { type Cluster, early, FatalError, isOnKubernetes, type Observation, refuse } from "../cluster";
+import { type Cluster, early, FatalError, isOnKubernetes, type Observation, refuse, unshared } from "../cluster";
 import { planNewCluster } from "../operations/create";
 import { resumeMigration } from "../operations/migrate";
 import { planSize, sizePlanStep } from "../operations/resize";
@@ -25,6 +25,7 @@ import { Execution } from "./execution";
 import { tidyUp, withoutLateStamps } from "./late-changes";
 import { afterCertificates } from "./order";
 import { checkPods } from "./pods";
+import { readAheadOfCertificates } from "./read-ahead";
 import { relabelKeptObjects } from "./relabel";
 import { restartForTokens, type TokenWork } from "./tokens";
 
@@ -41,6 +42,7 @@ interface Halves {
 
 /** An update from its first check to its last. The result is the kind of operation. */
 export const wholeUpdate: Action<Halves, OperationKind> = {
+  sharesReads: true,
   readOnly: "plan",
 
   async plan(planning, { firstHalf, renewed }) {
@@ -63,6 +65,7 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
     const { cluster, request, previous, journal } = running;
     const { spec, planned = "none" } = request;
     const { kind: changed } = classify(previous, spec);
+    readAheadOfCertificates(cluster);
     await awaitAddedPodObjects(cluster, true);
     const start = await running.do(admit, firstHalf);
     await relabelKeptObjects(running);
@@ -90,6 +93,7 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
 const admit: KubeAction<FirstHalf, "running" | "new" | undefined> = {
   needsKubernetes: true,
   keepsState: true,
+  sharesReads: true,
   readOnly: "skip",
 
   async plan(planning) {
@@ -116,7 +120,7 @@ const admit: KubeAction<FirstHalf, "running" | "new" | undefined> = {
         new Execution(cluster.withSpec(spec), { ...request, spec }, undefined, journal),
         await firstHalf(),
       );
-    await resumeMigration(running, settleAs);
+    await unshared(cluster.ports, () => resumeMigration(running, settleAs));
     return (await cluster.workload()) ? "running" : "new";
   },
 };

@@ -1,3 +1,5 @@
+import { DialLog } from "../../engine/members";
+import { RestartObserver } from "../../engine/restarts/observer";
 import "./world/quick";
 import { trustBundleName } from "../../config";
 import { Refusal } from "../../engine";
@@ -52,7 +54,9 @@ async function singlePass(scenario: Scenario, register: boolean): Promise<unknow
     const template = { stage: TLS, trustRevision: trustRevision(ca) };
     const pass = { rolling: { number: 1, of: 1, to: TLS }, intermediate: false, steps: [] };
     const manifest = renderWorkload(tls, template, { owner: OWNER });
-    await new RollingRestarter(observation.cluster, pass, manifest, new Journal(naive, tls), { watch() {} }).run();
+    const { cluster } = observation;
+    const helpers = [new RestartObserver(cluster, observation), new DialLog(cluster)];
+    await new RollingRestarter(cluster, pass, manifest, new Journal(naive, tls), { watch() {} }, ...helpers).run();
   });
 }
 

@@ -4,6 +4,7 @@ import * as certificates from "../../engine/certificates/issued";
 import * as placeholders from "../../engine/certificates/placeholders";
 import * as serving from "../../engine/certificates/served";
 import type { Cluster } from "../../engine/cluster/cluster";
+import * as dials from "../../engine/members/dials";
 import * as gates from "../../engine/members/health";
 import * as links from "../../engine/members/links";
 import * as stages from "../../engine/restarts/stages";
@@ -14,6 +15,10 @@ import { type Change, live, type Schedule, schedule } from "./world";
 // As plain objects, so that one function of them can be taken out.
 jest.mock("../../engine/restarts/stages", () => ({
   ...jest.requireActual("../../engine/restarts/stages"),
+  __esModule: true,
+}));
+jest.mock("../../engine/members/dials", () => ({
+  ...jest.requireActual("../../engine/members/dials"),
   __esModule: true,
 }));
 jest.mock("../../engine/members/health", () => ({
@@ -90,7 +95,7 @@ describe("the engine with one of its precautions taken out", () => {
     return lines.join("\n");
   }
 
-  const skipDials = () => jest.spyOn(links, "awaitDialled").mockResolvedValue(true);
+  const skipDials = () => jest.spyOn(dials, "unableToDial").mockResolvedValue([]);
 
   test.each<[string, () => unknown, Schedule[], RegExp]>([
     [

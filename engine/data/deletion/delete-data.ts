@@ -1,3 +1,4 @@
+import { unshared } from "../../cluster";
 import type { DeletingHostsPorts, DeletingKubePorts } from "../../ports/deleting";
 import { isOfOtherCluster, proveClaims, proveGivenUp } from "./proofs";
 import type { Deletion, OfClaims, OnHosts } from "./reasons";
@@ -9,8 +10,11 @@ const CLAIM = "PersistentVolumeClaim";
  * belong to this cluster and to be no longer needed. Returns what could not be proven. Kubernetes keeps a deleted PVC
  * while a pod uses it.
  */
-export async function deleteData(deletion: Deletion): Promise<string | undefined> {
-  if ("hosts" in deletion) return deleteFolders(deletion);
+export function deleteData(deletion: Deletion): Promise<string | undefined> {
+  return "hosts" in deletion ? deleteFolders(deletion) : unshared(deletion.cluster.ports, () => deleteClaims(deletion));
+}
+
+async function deleteClaims(deletion: Exclude<Deletion, OnHosts>): Promise<string | undefined> {
   const { kube } = deletion.cluster.ports as DeletingKubePorts;
   const { namespace } = deletion.cluster.spec;
   const found = await Promise.all(

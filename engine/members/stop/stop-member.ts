@@ -1,4 +1,4 @@
-import { type Cluster, isOnKubernetes } from "../../cluster";
+import { type Cluster, isOnKubernetes, unshared } from "../../cluster";
 import type { LivePod } from "../../ports";
 import type { StoppingHostsPorts, StoppingKubePorts } from "../../ports/stopping";
 import { proveNeverFormed, proveNoVote, proveRestoring } from "./no-vote";
@@ -10,7 +10,7 @@ import { LEADS, overridesBudget, type Stop, type StopProblem } from "./reasons";
  * what the reason requires. Otherwise it returns the reason to wait.
  */
 export async function stopMember(cluster: Cluster, stop: Stop): Promise<{ done: "stopped" | "leads" } | string> {
-  const rejection = await prove(cluster, stop);
+  const rejection = await unshared(cluster.ports, () => prove(cluster, stop));
   if (rejection !== LEADS) return rejection ?? (await act(cluster, stop)) ?? { done: "stopped" };
   return "journal" in stop && stop.journal ? handOver(cluster, stop, stop.journal) : { done: "leads" };
 }

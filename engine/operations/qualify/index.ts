@@ -11,6 +11,7 @@ import { accountStep, addingSteps, changeAccount, neededAccounts, qualifiedSteps
 export const addUsersBeforeRestarts: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
+  sharesReads: true,
   readOnly: "assume",
   assume: async () => ({}),
 

@@ -176,3 +176,14 @@ test("a wait for health ends at once if the members are healthy", async () => {
   await new HealthCheck(still.cluster).untilHealthy();
   expect(still.now).toBe(0);
 });
+
+test.each([
+  [1000, true],
+  [1001, false],
+])("a wait keeps a verdict that is %i ms old: %s", async (age, isKept) => {
+  const still = new Still();
+  const health = new HealthCheck(still.cluster);
+  const first = await health.keepValid();
+  still.now += age;
+  expect((await health.keepValid()) === first).toBe(isKept);
+});

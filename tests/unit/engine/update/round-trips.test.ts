@@ -1,47 +1,63 @@
 import "../../../simulation/world/quick";
 import { plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
-import { up } from "../../../simulation/world/program";
+import { upWithoutPreview } from "../../../simulation/world/program";
 
-/** What the engine waits for, in order: `trip` for calls that leave together, `pause`, and `evict`. */
-async function course(from, to) {
+/** The adapter answers these from what it has learned at its first call. */
+const KNOWN = ["release", "serves", "missingPermissions"];
+
+/**
+ * The round trips of an update in order, each with the calls that leave together. The first one after a pause is left
+ * out, because a poll takes the time of what it waits for. Checks have no cache here, so they count more than they cost.
+ */
+async function roundTrips(from, to) {
   const { faults, state } = await Scenario.settled(from);
-  const events = [];
-  let leaving = null;
-  const trip = () => {
-    leaving ??= new Promise(setImmediate).then(() => {
-      leaving = null;
-      events.push("trip");
-    });
-    return leaving;
-  };
+  const trips = [];
+  let [leaving, calls, isPoll] = [null, [], false];
   const distant = (port) => {
     const call = async (name, args) => {
-      await trip();
-      if (name === "evict") events.push(name);
+      isPoll ||= name === "nextPodChange";
+      if (name === "nextPodChange" || KNOWN.includes(name)) return port[name](...args);
+      calls.push([name, ...args.slice(1).filter((each) => typeof each === "string")].join(" "));
+      leaving ??= new Promise(setImmediate).then(() => {
+        if (!isPoll) trips.push([...new Set(calls)].join(", "));
+        [leaving, calls, isPoll] = [null, [], false];
+      });
+      await leaving;
       return port[name](...args);
     };
     return Object.fromEntries(Object.keys(port).map((name) => [name, (...args) => call(name, args)]));
   };
   await faults.run(({ kube, etcd, clock, ...others }) => {
-    const sleep = (ms) => events.push("pause") && clock.sleep(ms);
-    return up({ ...others, kube: distant(kube), etcd: distant(etcd), clock: { ...clock, sleep } }, to, state);
+    const sleep = (ms) => {
+      isPoll = true;
+      return clock.sleep(ms);
+    };
+    const ports = { ...others, kube: distant(kube), etcd: distant(etcd), clock: { ...clock, sleep } };
+    return upWithoutPreview(ports, to, state);
   });
-  return events;
+  return trips;
 }
 
-/** For each eviction, the round trips since the last pause. They include the look that ends the wait, and the eviction. */
-function beforeEvictions(events) {
-  return events.flatMap((event, index) => (event === "evict" ? [index - events.lastIndexOf("pause", index) - 1] : []));
+/** Each part but the last ends with an eviction. */
+function byEviction(trips) {
+  const parts = [[]];
+  for (const trip of trips) {
+    parts.at(-1).push(trip);
+    if (/(^|, )evict /.test(trip)) parts.push([]);
+  }
+  return parts;
 }
 
-test("a rolling restart waits for few round trips between two members", async () => {
-  const [, second, leader] = beforeEvictions(await course(plainSpec(), plainSpec(3, { rollout: { restart: "1" } })));
-  expect({ second, leader }).toEqual({ second: 6, leader: 8 });
-});
+const OTHER_CA = tlsSpec(3, { tls: { issuerRef: { name: "ca-b", kind: "Issuer" } } });
 
-test("apart from its waits, a CA rotation and its preview take few round trips", async () => {
-  const events = await course(tlsSpec(), tlsSpec(3, { tls: { issuerRef: { name: "ca-b", kind: "Issuer" } } }));
-  const count = (kind) => events.filter((event) => event === kind).length;
-  expect(count("evict")).toBe(6);
-  expect(count("trip") - count("pause")).toBeLessThanOrEqual(310);
+test.each([
+  ["a rolling restart", plainSpec(), plainSpec(3, { rollout: { restart: "1" } }), [36, 5, 12, 20]],
+  ["adding TLS", plainSpec(), tlsSpec(), [79, 5, 13, 20, 10, 17, 22]],
+  ["removing TLS", tlsSpec(), plainSpec(), [47, 9, 18, 21, 5, 13, 44]],
+  ["a CA rotation", tlsSpec(), OTHER_CA, [43, 5, 13, 70, 5, 13, 22]],
+])("%s waits for few round trips before each eviction, and after the last", async (_, from, to, limits) => {
+  const parts = byEviction(await roundTrips(from, to));
+  expect(parts).toHaveLength(limits.length);
+  // A failure lists which calls wait for which.
+  expect(parts.filter((trips, index) => trips.length > limits[index])).toEqual([]);
 });

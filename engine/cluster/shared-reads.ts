@@ -1,0 +1,103 @@
+import { type KubePorts, PLAIN_READS, type Ports, type SharedReads } from "../ports";
+import { early } from "./wait";
+
+/** As long as the verdict of a health check stays valid. */
+const SHARED_MS = 2000;
+
+const SHARED: Record<"kube" | "etcd", readonly PropertyKey[]> = {
+  kube: ["get", "list", "pods", "workload", "configMapData", "secretMaterial", "issuer"],
+  etcd: ["versions"],
+};
+
+/**
+ * Lets the decisions between two changes of an update share their reads, so that these can be sent together instead of
+ * one after another. Every change and every pause discards the answers, and no failure is shared.
+ */
+export function sharingReads(ports: KubePorts): KubePorts {
+  const reads = new Answers(ports.clock);
+  const sleep = (ms: number): Promise<void> => ports.clock.sleep(ms).finally(() => reads.forget());
+  const clock = intercepted(ports.clock, (name, call) => (name === "sleep" ? sleep : call));
+  const sharing = <Name extends "kube" | "etcd">(port: Name): KubePorts[Name] =>
+    intercepted(ports[port], (name, call) => (...args: unknown[]) => {
+      const ask = (): Promise<unknown> => call(...args) as Promise<unknown>;
+      if (SHARED[port].includes(name)) return reads.recall([name, ...args], ask);
+      const isRead = (PLAIN_READS[port] as readonly PropertyKey[]).includes(name) || isDryRun(args);
+      // A watch is a pause, too.
+      return isRead && name !== "nextPodChange" ? ask() : reads.unshared(() => ask().finally(() => reads.forget()));
+    });
+  return { ...ports, kube: sharing("kube"), etcd: sharing("etcd"), clock, reads };
+}
+
+/** Runs `work` with reads of its own. Use it for every proof that a member may stop or that something may be deleted. */
+export function unshared<T>({ reads }: Pick<Ports, "reads">, work: () => Promise<T>): Promise<T> {
+  return reads ? reads.unshared(work) : work();
+}
+
+/** Sends reads that later decisions will make, if they can share the answers. Those decisions report any failure. */
+export function readEarly({ reads }: Pick<Ports, "reads">, send: () => (Promise<unknown> | undefined)[]): void {
+  if (reads?.isActive) void early(Promise.all(send()));
+}
+
+class Answers implements SharedReads {
+  private readonly answers = new Map<string, Promise<unknown>>();
+  /** When the oldest answer was requested. */
+  private since = 0;
+  private suspensions = 0;
+
+  constructor(private readonly clock: Ports["clock"]) {}
+
+  get isActive(): boolean {
+    return this.suspensions === 0;
+  }
+
+  async recall(question: unknown[], ask: () => Promise<unknown>): Promise<unknown> {
+    const now = this.clock.monotonic();
+    // After an unshared read, an earlier answer could contradict what the update has already seen.
+    if (!this.isActive || now - this.since > SHARED_MS) this.forget();
+    if (!this.isActive || question.some((part) => typeof part === "function")) return ask();
+    if (this.answers.size === 0) this.since = now;
+    const key = JSON.stringify(question);
+    const answer = this.answers.get(key) ?? ask();
+    this.answers.set(key, answer);
+    try {
+      const value = await answer;
+      // Callers sort and extend lists.
+      return Array.isArray(value) ? [...value] : value;
+    } catch (error) {
+      if (this.answers.get(key) === answer) this.answers.delete(key);
+      throw error;
+    }
+  }
+
+  async unshared<T>(work: () => Promise<T>): Promise<T> {
+    this.suspensions++;
+    try {
+      return await work();
+    } finally {
+      this.suspensions--;
+    }
+  }
+
+  forget(): void {
+    this.answers.clear();
+  }
+}
+
+function isDryRun([, options]: unknown[]): boolean {
+  return (options as { dryRun?: boolean } | undefined)?.dryRun === true;
+}
+
+type Method = (...args: never[]) => unknown;
+
+/** The methods run on the original object, because they use its private fields. */
+function intercepted<T extends object>(
+  port: T,
+  wrap: (name: PropertyKey, call: (...args: unknown[]) => unknown) => Method,
+): T {
+  return new Proxy(port, {
+    get(original, name) {
+      const own = Reflect.get(original, name);
+      return typeof own === "function" ? wrap(name, own.bind(original)) : own;
+    },
+  });
+}

@@ -32,6 +32,11 @@ export const CHANGES: Change[] = [ADD, NEW_ISSUER, REMOVE];
 
 export const PLAIN_RESTART = "ordinary rolling update of a StatefulSet";
 
+export const TWO_PLAIN_RESTARTS = "two ordinary rolling updates";
+
+export const withoutClients = (title: string, roundTripMs: number): string =>
+  `${title} without clients, ${roundTripMs} ms`;
+
 export const tlsOf = (issuer: string | undefined): Args | undefined => (issuer ? tlsFrom(issuer) : undefined);
 
 /** The same sequence with `tls.issuer`, whose generations stand for the two issuers. */

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 /** `make bench`. Jest runs it for the end-to-end harness. A part fails if it cannot measure, not if it misses a goal. */
 import { availableParallelism, cpus, totalmem } from "node:os";
 import { measuredCommit } from "../../tools/commit";
@@ -34,7 +35,7 @@ const parts: Record<Part, (lab: Lab) => Promise<void>> = {
   gitops,
   dns,
   rolling,
-  cost: (lab) => cost(lab, `The code of ${commit} was measured on ${machine}.`),
+  cost: (lab) => cost(lab, `The code of ${commit} was measured on ${machine()}.`),
   clusters,
   fifty,
   nodes,
@@ -45,7 +46,12 @@ const NO_LIMIT_MS = 24 * 3_600_000;
 
 const commit = measuredCommit(repository);
 const hardware = `${availableParallelism()} cores (${cpus()[0]?.model}) and ${Math.round(totalmem() / 2 ** 30)} GiB`;
-const machine = `${hardware}, with Node ${process.versions.node} and Pulumi ${lockedVersion("@pulumi/pulumi")}`;
+
+function machine(): string {
+  const cli = execFileSync("pulumi", ["version"], { env: environment().variables, encoding: "utf8" }).trim();
+  const pulumi = `Pulumi's SDK ${lockedVersion("@pulumi/pulumi")} and a build of its CLI ${cli.replace(/^v/, "")}`;
+  return `${hardware}, with Node ${process.versions.node}, ${pulumi}`;
+}
 
 const say = (line: string): boolean => process.stderr.write(`${line}\n`);
 
@@ -53,7 +59,7 @@ describeOnCluster("bench", () => {
   const lab = new Lab(readSettings(process.env), (row) => {
     say(`  ${JSON.stringify(row)}`);
     for (const sentence of "samplesMs" in row ? missedGoals(row) : []) say(`  ${sentence}`);
-    publish(repository, { ...row, commit, machine });
+    publish(repository, { ...row, commit, machine: machine() });
   });
   const measure = async (part: Part): Promise<void> => {
     say(`bench: ${part}`);

@@ -21,8 +21,9 @@ export const PARTS = [
 export type Part = (typeof PARTS)[number];
 
 /** What the README shows, and what the report says about busy clients, a slow kube-proxy and GitOps. */
-const DEFAULT_PARTS: Part[] = ["preview", "changes", "peers", "restart", "busy", "proxy", "pods", "gitops"];
+const DEFAULT_PARTS: Part[] = ["preview", "changes", "peers", "restart", "busy", "proxy", "pods", "tls", "gitops"];
 export const USERS_ROUND_TRIP_MS = 100;
+export const DISTANCES_MS = [0, USERS_ROUND_TRIP_MS];
 export const MANY_NODES = 1000;
 export const DNS_CACHE_SECONDS = 30;
 /** How close to a handover a write may fail. */

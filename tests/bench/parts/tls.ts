@@ -1,35 +1,37 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { makeIssuer } from "../../e2e/harness/certificates/issuers";
 import { NamespaceWatch } from "../../e2e/harness/evidence/pod-watch";
-import { type PodEvent, passes, restarts } from "../../e2e/harness/evidence/timeline";
+import { restarts } from "../../e2e/harness/evidence/timeline";
 import { underLoad } from "../../e2e/harness/operations/under-load";
-import { CHANGES, type Change, FIRST_ISSUER, NEW_ISSUER, SECOND_ISSUER, tlsOf } from "../changes";
+import type { Scenario } from "../../e2e/harness/scenario";
+import { CHANGES, FIRST_ISSUER, NEW_ISSUER, ownTlsOf, SECOND_ISSUER, TWO_PLAIN_RESTARTS, tlsOf } from "../changes";
 import { lossesOf, sum } from "../harm";
 import { type Lab, repeat } from "../lab";
-import { applyPlainSet, restartPlainSet } from "../plain-set";
+import { waitsOf } from "../phases";
+import { makePlain, restartPlainSet } from "../plain-set";
 import { clusterArgs, etcdProgram } from "../programs";
-import { farChangeRow, medianMs, nearChangeRow, safeWritesRow } from "../report/goals";
-import type { Sample, Stack } from "../stack";
+import { quietChangeRow, safeWritesRow, type Timed, waitsRow } from "../report/goals";
+import { DISTANCES_MS } from "../settings";
 import { preview } from "./preview";
 
-type Timed = Sample & { pods: PodEvent[] };
+/** Long enough for the local cluster's DNS cache to forget the addresses from before the last change. */
+const REST_MS = 10_000;
 
+/** The changes without clients, like their reference: on a shared CPU, the clients' work would be measured as Pulumi's. */
 export async function tls(lab: Lab): Promise<void> {
-  const floor = await lab.floor();
-  const floorMs = medianMs(await repeat(lab.settings.runs, () => floor.up()));
-  const passMs = await plainPassMs(lab);
+  await lab.clear();
+  const plain = await plainUpdates(lab);
+  lab.record(waitsRow(TWO_PLAIN_RESTARTS, plain));
   const scenario = await lab.open("tls");
-  await makeIssuer(scenario.kube, scenario.namespace, SECOND_ISSUER);
-  const stack = await lab.deploy(scenario, etcdProgram(clusterArgs(scenario)));
-  const series = CHANGES.map((change) => ({ change, near: [] as Timed[], distant: [] as Timed[] }));
+  const stack = await lab.deploy(scenario, programOf(scenario, undefined));
+  const series = DISTANCES_MS.flatMap((roundTripMs) =>
+    CHANGES.map((change) => ({ change, roundTripMs, samples: [] as Timed[] })),
+  );
   for (let round = 0; round < lab.settings.runs; round++) {
-    for (const { change, near } of series) {
-      const changed = await timed(stack, change, 0);
-      near.push(changed);
-      lab.record(nearChangeRow(change.title, near, { passes: passes(restarts(changed.pods)).length, passMs, floorMs }));
-    }
-    for (const { change, near, distant } of series) {
-      distant.push(await timed(stack, change, 100));
-      lab.record(farChangeRow(change.title, distant, near));
+    for (const { change, roundTripMs, samples } of series) {
+      stack.program = programOf(scenario, change.after);
+      samples.push(await timed(scenario, () => stack.up(roundTripMs)));
+      lab.record(quietChangeRow(change.title, roundTripMs, samples, plain));
     }
   }
   await lab.close(scenario);
@@ -46,22 +48,29 @@ export async function far(lab: Lab): Promise<void> {
   lab.record(safeWritesRow(NEW_ISSUER.title, { ...changed, ...lossesOf(changed) }, changed.lost.length, failed));
 }
 
-async function plainPassMs(lab: Lab): Promise<number> {
-  const scenario = await lab.open("restart");
-  await applyPlainSet(scenario, FIRST_ISSUER);
-  await scenario.membersUp();
-  const samples = await repeat(lab.settings.runs, () => restartPlainSet(scenario));
-  await lab.close(scenario);
-  return medianMs(samples);
+function programOf(scenario: Scenario, issuer: string | undefined): string {
+  return etcdProgram({ ...clusterArgs(scenario, ownTlsOf(issuer)), defaults: 2 });
 }
 
-/** Without clients, like its references: on a shared CPU, their work would be measured as Pulumi's. */
-async function timed(stack: Stack, change: Change, roundTripMs: number): Promise<Timed> {
-  const { scenario } = stack;
-  stack.program = etcdProgram(clusterArgs(scenario, tlsOf(change.after)));
+/** Kubernetes restarts the pods of the same program, twice for each run. */
+async function plainUpdates(lab: Lab): Promise<Timed[]> {
+  const scenario = await lab.open("restart");
+  await lab.deploy(scenario, programOf(scenario, FIRST_ISSUER));
+  await makePlain(scenario);
+  const twice = async (): Promise<{ ms: number }> => ({
+    ms: (await restartPlainSet(scenario)).ms + (await restartPlainSet(scenario)).ms,
+  });
+  const samples = await repeat(lab.settings.runs, () => timed(scenario, twice));
+  await lab.close(scenario);
+  return samples;
+}
+
+async function timed(scenario: Scenario, run: () => Promise<{ ms: number }>): Promise<Timed> {
+  await sleep(REST_MS);
   const watch = new NamespaceWatch(scenario.kube, scenario.namespace);
   await watch.start();
-  const sample = await stack.up(roundTripMs).finally(() => watch.stop());
+  const startedAt = Date.now();
+  const { ms } = await run().finally(() => watch.stop());
   if (watch.gap) throw new Error(`events of pods may be missing: ${watch.gap}`);
-  return { ...sample, pods: watch.pods };
+  return { ms, phases: waitsOf(restarts(watch.pods), startedAt, ms) };
 }

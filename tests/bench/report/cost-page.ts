@@ -46,9 +46,6 @@ ${[...tableHead(["work", ...Object.values(VARIANTS)]), ...rows].join("\n")}
 With [\`settings.httpPort\`](../http-port.md), the goal for writes, reads and watch events is a ratio of at most ${GOAL}.
 ${missed.length > 0 ? `It is missed for ${new Intl.ListFormat("en").format(missed)}.` : "All three meet it."}
 
-In a CPU profile of a leader with \`httpPort\`, encrypting and decrypting took about 3 % of the samples, and handshakes 2 %. That profile is not part of the
-benchmark: it came from \`/debug/pprof/profile\`, with \`extraArgs.enable-pprof\`, during 20 s of 1,000 writes a second.
-
 ## Method
 
 \`make bench PARTS=cost\` writes this page. ${origin}

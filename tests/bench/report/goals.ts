@@ -1,5 +1,6 @@
 import type { TimedStep } from "../../../components/state/outputs";
 import { DROPPED_PER_MOVE } from "../../e2e/harness/cases/clients";
+import { TWO_PLAIN_RESTARTS, withoutClients } from "../changes";
 import { sum } from "../harm";
 import { MANY_NODES, USERS_ROUND_TRIP_MS } from "../settings";
 import type { Sample } from "../stack";
@@ -65,8 +66,7 @@ export function loadedRow(title: string, samples: Loaded[]): TimeRow & { load: R
     failedApart: sum(all("failedApart")),
     ...totalLosses(samples),
   };
-  const phases = samples[0]?.phases?.map((_, index) => median(samples.map((sample) => sample.phases![index]!)));
-  return { ...measured(title, samples), load, phases };
+  return { ...measured(title, samples), load, phases: medianPhases(samples) };
 }
 
 export function changeRow(title: string, samples: Loaded[]): TimeRow {
@@ -85,16 +85,25 @@ export function busyRow(title: string, samples: Loaded[], plain: Loaded[]): Time
   return { ...row, ...within(1.3, "the ordinary rolling update", plain) };
 }
 
-export function nearChangeRow(
-  title: string,
-  ours: Sample[],
-  { passes, passMs, floorMs }: Record<"passes" | "passMs" | "floorMs", number>,
-): TimeRow {
+/** One run of two rolling restarts, divided into `WAITS`. */
+export interface Timed {
+  ms: number;
+  phases: number[];
+}
+
+export function waitsRow(title: string, samples: Timed[]): TimeRow {
+  return { ...measured(title, samples), phases: medianPhases(samples) };
+}
+
+export function quietChangeRow(title: string, roundTripMs: number, ours: Timed[], plain: Timed[]): TimeRow {
   return {
-    ...measured(`${title} without clients, 0 ms`, ours),
-    reference: { name: `${passes} ordinary rolling updates`, ms: passes * passMs },
-    limitMs: 1.25 * passes * passMs + floorMs,
+    ...waitsRow(withoutClients(title, roundTripMs), ours),
+    ...within(roundTripMs === 0 ? 1.3 : 1.6, TWO_PLAIN_RESTARTS, plain),
   };
+}
+
+function medianPhases(samples: { phases?: number[] }[]): number[] | undefined {
+  return samples[0]?.phases?.map((_, index) => median(samples.map((sample) => sample.phases![index]!)));
 }
 
 export function commandRow(title: string, ours: { ms: number }[], passes: number, ordinary: { ms: number }[]): TimeRow {
@@ -107,10 +116,6 @@ export function commandRow(title: string, ours: { ms: number }[], passes: number
       ordinary.map(({ ms }) => ({ ms: passes * ms })),
     ),
   };
-}
-
-export function farChangeRow(title: string, ours: Sample[], near: Sample[]): TimeRow {
-  return { ...measured(`${title} without clients, 100 ms`, ours), ...within(1.5, "at 0 ms", near) };
 }
 
 export function safeWritesRow(title: string, ours: Sample & Losses, lost: number, failed: number): TimeRow {

@@ -4,18 +4,21 @@ import { seconds, tableHead, tableLine } from "../../e2e/harness/reports/rows";
 import {
   ADD,
   BUSY,
+  CHANGES,
   GITOPS,
   NEW_ISSUER,
   PLAIN_RESTART,
   REMOVE,
   ROTATE,
   SLOW_PROXY,
+  TWO_PLAIN_RESTARTS,
   UNCACHED,
   WITH_PODS,
+  withoutClients,
   withPeers,
 } from "../changes";
-import { PHASES } from "../phases";
-import { DNS_CACHE_SECONDS, HANDOVER_MS, PROXY_SYNC_SECONDS, USERS_ROUND_TRIP_MS } from "../settings";
+import { PHASES, WAITS } from "../phases";
+import { DISTANCES_MS, DNS_CACHE_SECONDS, HANDOVER_MS, PROXY_SYNC_SECONDS, USERS_ROUND_TRIP_MS } from "../settings";
 import { type Harm, median, merge, missedGoals, type Result, type TimeRow } from "./results";
 
 export const FILES = { data: "docs/reports/speed.json", page: "docs/reports/speed.md", readme: "README.md" };
@@ -46,7 +49,7 @@ export function withFigures(readme: string, results: Result[]): string {
 }
 
 export function page(results: Result[]): string {
-  const quiet = results.filter((row) => "samplesMs" in row).filter(({ load }) => !load);
+  const quiet = results.filter((row) => "samplesMs" in row).filter(({ load, phases }) => !load && !phases);
   const isRotation = ({ what }: Result): boolean => what.startsWith("rotat");
   const isCommand = ({ what }: Result): boolean => Object.values(GITOPS).some((title) => what.startsWith(title));
   const missed = results.filter((row) => "samplesMs" in row).flatMap(missedGoals);
@@ -57,6 +60,7 @@ export function page(results: Result[]): string {
     "# Speed",
     "[The data](speed.json) has the commit and the runs of each row. Compare times only within a table.",
     tlsChanges(results),
+    waits(results),
     cacheCost(results),
     busyClients(results),
     slowProxy(results),
@@ -132,6 +136,38 @@ function tlsChanges(results: Result[]): string | undefined {
   const rows = named(results, ...ALL_CHANGES);
   if (rows.length === 0) return undefined;
   return paragraphs("## TLS changes", conditions(rows), table(LOADED, rows.map(loadedCells)), origin(rows));
+}
+
+function waits(results: Result[]): string | undefined {
+  const [plain] = named(results, TWO_PLAIN_RESTARTS);
+  const tables = CHANGES.map(({ title }) => {
+    const ours = named(results, ...DISTANCES_MS.map((ms) => withoutClients(title, ms))).filter(({ phases }) => phases);
+    if (!plain || ours.length < DISTANCES_MS.length) return { rows: [], text: "" };
+    const rows = [...ours, plain];
+    const line = (name: string, cell: (row: TimeRow) => string): string[] => [name, ...rows.map(cell)];
+    const tenths = (ms: number): string => (Math.max(0, ms) / 1000).toFixed(1);
+    const ratio = (ms: number, { reference }: TimeRow): string => (reference ? (ms / reference.ms).toFixed(2) : "-");
+    const text = table(
+      [title, "nearby", `${USERS_ROUND_TRIP_MS} ms away`, TWO_PLAIN_RESTARTS],
+      [
+        ...WAITS.map((name, index) => line(name, ({ phases }) => tenths(phases![index]!))),
+        line("total", ({ samplesMs }) => tenths(median(samplesMs))),
+        line("total of each run", ({ samplesMs }) => samplesMs.map(tenths).join(", ")),
+        line("ratio", (row) => ratio(median(row.samplesMs), row)),
+        line("goal", (row) => ratio(row.limitMs ?? 0, row)),
+      ],
+    );
+    return { rows, text };
+  });
+  const rows = tables.flatMap((each) => each.rows);
+  if (rows.length === 0) return undefined;
+  return paragraphs(
+    "## Where the time goes",
+    "Three members have `defaults: 2` and `tls.issuer`, and no clients. The figures are seconds, and each is the median of its own row.",
+    ...tables.map(({ text }) => text),
+    origin(rows),
+    readFileSync(join(__dirname, "waits.txt"), "utf8").trim(),
+  );
 }
 
 function cacheCost(results: Result[]): string | undefined {

@@ -3,19 +3,19 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { BUSY, SLOW_PROXY, UNCACHED, withPeers } from "../../bench/changes";
 import { failedApart, harmOf } from "../../bench/harm";
-import { phasesOf } from "../../bench/phases";
+import { phasesOf, waitsOf } from "../../bench/phases";
 import {
   busyRow,
   cachedChangeRow,
   changeRow,
-  farChangeRow,
   fiftyRow,
-  nearChangeRow,
   nodesRow,
   previewRow,
+  quietChangeRow,
   rotateRow,
   safeWritesRow,
   tenRow,
+  waitsRow,
 } from "../../bench/report/goals";
 import { FILES, page, publish, withFigures } from "../../bench/report/page";
 import { median, missedGoals } from "../../bench/report/results";
@@ -45,8 +45,8 @@ test("median", () => {
 test.each([
   ["a near preview", 2000, (ours) => preview(0, ours)],
   ["a far preview", 3000, (ours) => preview(100, ours)],
-  ["a near change", 2800, (ours) => nearChangeRow("add", [ours], { passes: 2, passMs: 1000, floorMs: 300 })],
-  ["a far change", 1500, (ours) => farChangeRow("add", [ours], [second])],
+  ["a near change", 1300, (ours) => quietChangeRow("add", 0, [ours], [second])],
+  ["a far change", 1600, (ours) => quietChangeRow("add", 100, [ours], [second])],
   ["a change behind a cache", 1100, (ours) => cachedChangeRow("add", [{ ...quiet, ...ours }], [second])],
   ["a busy restart", 1300, (ours) => busyRow("restart", [{ ...quiet, ...ours }], [second])],
   ["a rotation", 3000, (ours) => rotateRow([{ ours, idle: second }], 0)],
@@ -151,10 +151,44 @@ test("the phases add up to the time of the command", () => {
 
 test("parts are selected by name, and there is a default", () => {
   expect(readSettings({})).toEqual({
-    parts: ["preview", "changes", "peers", "restart", "busy", "proxy", "pods", "gitops"],
+    parts: ["preview", "changes", "peers", "restart", "busy", "proxy", "pods", "tls", "gitops"],
     runs: 3,
   });
   expect(readSettings({ PULUMI_ETCD_BENCH_PARTS: "fifty,preview" }).parts).toEqual(["preview", "fifty"]);
   expect(() => readSettings({ PULUMI_ETCD_BENCH_PARTS: "previews" })).toThrow('no part "previews"');
   expect(() => readSettings({ PULUMI_ETCD_BENCH_RUNS: "0" })).toThrow("RUNS");
+});
+
+test("the report says where the time of two rolling restarts goes", () => {
+  const gaps = [4000, 100, 2000, 1500, 300, 2500];
+  let now = 0;
+  const restarts = gaps.map((gap) => {
+    now += gap + 7000;
+    return { downAt: now - 7000, readyAt: now };
+  });
+  const ours = { ms: now + 1600, phases: waitsOf(restarts, 0, now + 1600) };
+  const plain = { ms: 42_000, phases: [42_000, 0, 0, 0, 0, 0] };
+  const rows = [0, 100].map((ms) => quietChangeRow("CA rotation", ms, [ours], [plain]));
+  const text = page(
+    [...rows, waitsRow("two ordinary rolling updates", [plain])].map((row) => ({
+      ...row,
+      commit: "a",
+      machine: "a laptop",
+    })),
+  );
+  expect(text).toContain(
+    [
+      "| six members stop and start | 42.0 | 42.0 | 42.0 |",
+      "| until the first one stops | 4.0 | 4.0 | 0.0 |",
+      "| before the second member, twice | 0.4 | 0.4 | 0.0 |",
+      "| before the leader, twice | 4.5 | 4.5 | 0.0 |",
+      "| between the rolling restarts | 1.5 | 1.5 | 0.0 |",
+      "| after the last member | 1.6 | 1.6 | 0.0 |",
+      "| total | 54.0 | 54.0 | 42.0 |",
+      "| total of each run | 54.0 | 54.0 | 42.0 |",
+      "| ratio | 1.29 | 1.29 | - |",
+      "| goal | 1.30 | 1.60 | - |",
+    ].join("\n"),
+  );
+  expect(() => waitsOf(restarts.slice(1), 0, now)).toThrow("5 restarts instead of 6");
 });

@@ -21,7 +21,8 @@ import {
   unknownCost,
 } from "../../engine";
 import { Memory, openHosts } from "../../engine/adapters";
-import { type LastOperation, type NearOutages, nearOutagesOutput } from "../state/outputs";
+import { nearOutagesOutput } from "../state/near-outages";
+import type { LastOperation, NearOutages } from "../state/outputs";
 import { holder } from "./access";
 import { announce, announceOtherUpdate } from "./announce";
 import {

@@ -15,7 +15,8 @@ import {
   readDates,
   reportStatus,
 } from "../../engine";
-import { type NearOutages, nearOutagesOutput } from "../state/outputs";
+import { nearOutagesOutput } from "../state/near-outages";
+import type { NearOutages } from "../state/outputs";
 import { configProtectsMigration, holder } from "./access";
 import type { CommonInputs } from "./base";
 import { deleteMarks, mark, readMarks } from "./migration-marks";

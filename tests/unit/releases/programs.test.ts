@@ -15,6 +15,7 @@ test.each([
   ["0.4.0", "3.7.3"],
   ["0.5.0", "3.7.3"],
   ["0.6.0", "3.7.5"],
+  ["0.7.0", "3.7.5"],
 ])(
   "the program of %s previews no restart of its etcd %s",
   async (release, version) => {

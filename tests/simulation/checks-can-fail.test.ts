@@ -1,12 +1,12 @@
-import { DialLog } from "../../engine/members";
-import { RestartObserver } from "../../engine/restarts/observer";
 import "./world/quick";
 import { trustBundleName } from "../../config";
 import { Refusal } from "../../engine";
 import { Cluster } from "../../engine/cluster/cluster";
 import { Journal } from "../../engine/cluster/journal";
 import { observe } from "../../engine/cluster/observe";
+import { DialLog } from "../../engine/members";
 import type { Ports } from "../../engine/ports";
+import { RestartObserver } from "../../engine/restarts/observer";
 import * as plans from "../../engine/restarts/plan";
 import { RollingRestarter } from "../../engine/restarts/rolling-restart";
 import {

@@ -60,5 +60,5 @@ test("on Windows, a credential plugin that is a .cmd file is started by the comm
   const windows = 'Object.defineProperty(process, "platform", { value: "win32" })';
   const user = { exec: { command: "login", args: ["a&b"] } };
   expect(logIn(user, windows, { PATH: folder, PATHEXT: ".exe;.cmd", comspec }).header).toBe("Bearer cmd");
-  expect(readFileSync(`${comspec}.args`, "utf8")).toMatch(/^\/c\n"login .*a\^&b/m);
+  expect(readFileSync(`${comspec}.args`, "utf8")).toMatch(/^\/c\n"".*login\.cmd" "a&b""$/m);
 });

@@ -1,4 +1,4 @@
-import { applicationSecrets, ConfigError, type EtcdSpec, isDnsLabel, keyName } from "../../config";
+import { applicationSecrets, ConfigError, type ConfigProblem, type EtcdSpec, isDnsLabel, keyName } from "../../config";
 import { isDeferred } from "../arguments/inputs";
 import type { EtcdClientOptions } from "../certificates/client-types";
 
@@ -39,6 +39,18 @@ export function assertAccess(spec: EtcdSpec, application: string, plaintext: boo
       `Set ${keyName("tls.client.alsoPlaintext")}, or remove this option`,
     );
   if (!plaintext && tls.client.auth === "required") assertCertificate(spec, application);
+}
+
+/** A plaintext connection has no certificate, so a user without a password cannot sign in on it. */
+export function plaintextWarning({ auth, tls }: EtcdSpec, application: string): ConfigProblem | undefined {
+  const user = auth?.enabled && tls ? auth.users?.find(({ name }) => name === application) : undefined;
+  if (!user || user.secretName) return undefined;
+  return {
+    path: `${callOf(application)}.plaintext`,
+    value: true,
+    rule: `the user ${application} signs in with its certificate, which plaintext connections lack, so etcd denies the application's requests unless it sends the password of another user`,
+    fix: "Remove this option until the application has such a password. See docs/tls.md#remove-tls",
+  };
 }
 
 export function assertCertificate(spec: EtcdSpec, application: string): void {

@@ -10,13 +10,15 @@ import {
 } from "../../config";
 import { TRUST_BUNDLE_KEY } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
+import { mapInput } from "../arguments/inputs";
+import { warningText } from "../arguments/key-prefix";
 import { readingArgsOf } from "../arguments/run-error";
 import { inBase64 } from "../certificates/client-files";
 import type { EtcdClient, EtcdClientFiles, EtcdClientOptions } from "../certificates/client-types";
 import { ClientFiles } from "../resources/client-files";
 import { dependingOn } from "../resources/depending-on";
 import type { ChildContext } from "../resources/dynamic";
-import { assertAccess, assertCertificate, readClientOptions } from "./client-checks";
+import { assertAccess, assertCertificate, plaintextWarning, readClientOptions } from "./client-checks";
 import type { AsApplied } from "./left-out";
 
 /** Implements `EtcdCluster.client()`. */
@@ -36,6 +38,7 @@ export class Clients {
     const { name, mountPath, plaintext } = readingArgsOf(this.place.name, () =>
       readClientOptions(application, options),
     );
+    if (plaintext) mapInput(this.cluster.spec, (spec) => this.warnOfPlaintext(spec, application));
     const volumeOf = (spec: EtcdSpec): core.v1.Volume => {
       // Omit an empty `sources`, although Pulumi's type requires it: Kubernetes returns an empty list as null, which
       // every preview would show as a change.
@@ -65,6 +68,11 @@ export class Clients {
   /** The aliases of the applications whose `files()` the program has requested so far; undefined if there are none. */
   get copied(): string[] | undefined {
     return this.#files.size > 0 ? [...this.#files.keys()].map(applicationAlias) : undefined;
+  }
+
+  private warnOfPlaintext(spec: EtcdSpec, application: string): void {
+    const problem = plaintextWarning(spec, application);
+    if (problem) void pulumi.log.warn(warningText(problem), this.place.parent);
   }
 
   private filesOf(application: string): EtcdClientFiles {

@@ -54,6 +54,23 @@ test.each([
   expect(await filesIn(client)).toEqual(files);
 });
 
+test.each([
+  ["only a certificate", {}, true, 1],
+  ["a password", { secretName: "orders-password" }, true, 0],
+  ["a certificate that it still uses", {}, false, 0],
+])("a move to plaintext warns if it locks out the user, which has %s", async (_, user, plaintext, count) => {
+  const warn = jest.spyOn(pulumi.log, "warn").mockResolvedValue();
+  const auth = {
+    secretName: "root",
+    enabled: true,
+    users: [{ name: "orders", permissions: [{ prefix: "o/" }], ...user }],
+  };
+  const args = { tls: { ...tls, client: { alsoPlaintext: pulumi.output(true) } }, auth };
+  await known(cluster(args).client("orders", { plaintext }).endpoints);
+  expect(warn.mock.calls.filter(([text]) => text.includes('client("orders").plaintext'))).toHaveLength(count);
+  warn.mockRestore();
+});
+
 test("a volume without files has no empty list, which Pulumi would update on every run", async () => {
   const { projected } = await known(cluster({ tls: undefined }).client("orders").volume);
   expect(projected).toEqual({ defaultMode: 0o644 });

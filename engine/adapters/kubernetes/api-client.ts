@@ -85,6 +85,7 @@ export class ApiClient {
 
   #recall<T>(how: string, request: ApiRequest, ask: () => Promise<T>): Promise<T> {
     const { method, path, query, body } = request;
+    if (!isRead(request)) this.#way.hasWritten = true;
     if (!this.#memory || !isRead(request)) return ask().finally(() => this.#memory?.forget());
     return this.#memory.recall([how, method, path, query, body], ask);
   }

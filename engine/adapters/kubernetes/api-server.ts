@@ -14,6 +14,8 @@ export class ApiServer {
   readonly proxy: string | undefined;
   readonly login: Login;
   readonly roundTrip = new RoundTrip();
+  /** Whether this run has changed the cluster. A run that only reads needs no more port-forwards after its first ones. */
+  hasWritten = false;
   #kept: { settings: string; connections: Connections } | undefined;
   /** The server's time in its last response, accurate to the second, and the local time of that response. */
   #lastAnswer: { time: number; at: number } | undefined;
@@ -38,7 +40,7 @@ export class ApiServer {
   async webSocketOptions(): Promise<Credentials & { agent: Agent }> {
     const { headers, ...tls } = await this.login.credentials();
     const connections = this.#connections(tls);
-    connections.spares.isWanted = this.roundTrip.ms >= FAR_MS;
+    connections.spares.isWanted = this.hasWritten && this.roundTrip.ms >= FAR_MS;
     return { headers, ...tls, agent: await connections.agent(false) };
   }
 

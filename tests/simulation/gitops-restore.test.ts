@@ -12,7 +12,7 @@ import {
   takeSnapshot,
   withSnapshot,
 } from "./world/gitops-loss";
-import { QUICK_STRIDE } from "./world/killed";
+import { GITOPS_STRIDE } from "./world/killed";
 
 jest.setTimeout(120_000);
 
@@ -309,16 +309,13 @@ describe.each(["kubectl", "argo"])("killed at every step with %s", (pipeline) =>
   };
 
   async function everywhere(live) {
-    const changes = await killEverywhere(
-      async (kill) => {
-        const { story, snapshot } = await withSnapshot(PRODUCTION, { pipeline });
-        await live(story, snapshot, () => story.disturb([kill])).catch((error) => {
-          throw new Error(`${JSON.stringify(kill)}: ${error.stack}\n${[...story.lines, ...story.steps].join("\n")}`);
-        });
-        return story;
-      },
-      QUICK_STRIDE === 1 ? 1 : 13,
-    );
+    const changes = await killEverywhere(async (kill) => {
+      const { story, snapshot } = await withSnapshot(PRODUCTION, { pipeline });
+      await live(story, snapshot, () => story.disturb([kill])).catch((error) => {
+        throw new Error(`${JSON.stringify(kill)}: ${error.stack}\n${[...story.lines, ...story.steps].join("\n")}`);
+      });
+      return story;
+    }, GITOPS_STRIDE);
     expect(changes).toBeGreaterThan(15);
   }
 

@@ -6,7 +6,7 @@ import { renderLocked } from "../../construct/locked-cluster";
 import { failureText } from "../../engine";
 import { killEverywhere, Scenario } from "./world";
 import { BASE, GitOpsStory } from "./world/gitops";
-import { QUICK_STRIDE } from "./world/killed";
+import { GITOPS_STRIDE } from "./world/killed";
 
 // Each test runs several whole updates.
 jest.setTimeout(120_000);
@@ -94,19 +94,16 @@ describe.each([
   ])(
     "the next run %s",
     async (_name, next) => {
-      const changes = await killEverywhere(
-        async (kill) => {
-          const story = await running(from, { pipeline });
-          story.disturb([kill]);
-          await story.finish(to, next).catch((error) => {
-            throw new Error(
-              `${JSON.stringify(kill)}: ${error.stack}\n${story.lines.join("\n")}\n${story.steps.join("\n")}`,
-            );
-          });
-          return story;
-        },
-        QUICK_STRIDE === 1 ? 1 : 13,
-      );
+      const changes = await killEverywhere(async (kill) => {
+        const story = await running(from, { pipeline });
+        story.disturb([kill]);
+        await story.finish(to, next).catch((error) => {
+          throw new Error(
+            `${JSON.stringify(kill)}: ${error.stack}\n${story.lines.join("\n")}\n${story.steps.join("\n")}`,
+          );
+        });
+        return story;
+      }, GITOPS_STRIDE);
       expect(changes).toBeGreaterThan(15);
     },
     900_000,

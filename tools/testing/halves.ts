@@ -13,11 +13,11 @@ const MAIN_JOB = "tests/e2e/three-members.test.ts";
 
 /** `make test` */
 export const FIRST_HALF: Record<string, Suite> = {
+  simulation: simulation("sample"),
   lint: SUITES.lint!,
   typecheck: SUITES.typecheck!,
   unit: quickUnit,
   slow: slowUnit,
-  simulation: simulation("sample"),
   main: { files: [MAIN_JOB], run: (files) => endToEnd(files, { tools: ["etcd-writer"], testImages: false }) },
 };
 

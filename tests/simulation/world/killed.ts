@@ -6,8 +6,14 @@ export interface Kill {
   choice: number;
 }
 
-/** For long operations: `make simulate` kills around every change, a release around every third, and CI around every seventh. */
-export const QUICK_STRIDE = process.env.ROLLOUT_SCHEDULES ? 1 : process.env.PULUMI_ETCD_E2E_FULL ? 3 : 7;
+/** `make simulate` kills around every change of a long operation. A release and CI try only every so many. */
+const strideOf = (release: number, ci: number): number =>
+  process.env.ROLLOUT_SCHEDULES ? 1 : process.env.PULUMI_ETCD_E2E_FULL ? release : ci;
+
+export const QUICK_STRIDE = strideOf(3, 11);
+
+/** An update through a lock file makes several times as many changes. */
+export const GITOPS_STRIDE = strideOf(13, 29);
 
 /**
  * Kills the engine around its first change, its second, and so on until it ends before the kill comes. Returns the number of

@@ -6,6 +6,9 @@ jest.mock("../../../manifests", () =>
   require("./memoized").memoized(jest.requireActual("../../../manifests"), ["render", "trust", "normalize"]),
 );
 jest.mock("../../../config", () => require("./memoized").memoized(jest.requireActual("../../../config"), ["classify"]));
+jest.mock("../../../config/cron", () =>
+  require("./memoized").memoized(jest.requireActual("../../../config/cron"), ["longestPause"]),
+);
 jest.mock("../../../config/change/diff", () =>
   require("./memoized").memoized(jest.requireActual("../../../config/change/diff"), ["diffSpecs"]),
 );

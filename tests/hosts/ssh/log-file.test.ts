@@ -2,21 +2,11 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { HostsSpec } from "../../../config/types";
 import { Host } from "../../../engine/adapters/hosts/host";
 import { inspectScript, SECTION } from "../../../engine/adapters/hosts/scripts";
 import type { Ssh } from "../../../engine/adapters/hosts/ssh";
 import type { LivePod } from "../../../engine/ports";
-
-const place = { name: "etcd-0", address: "10.0.0.1", listenAddress: "10.0.0.1" };
-const hosts: HostsSpec = {
-  members: [place],
-  binary: "/usr/local/bin/etcd",
-  dataDir: "/var/lib/etcd",
-  configDir: "/etc/etcd",
-  service: "etcd",
-  user: "etcd",
-};
+import { hosts, place } from "./one-host";
 
 const folder = mkdtempSync(join(tmpdir(), "log-file-"));
 afterAll(() => rmSync(folder, { recursive: true }));

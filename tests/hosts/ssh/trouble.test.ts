@@ -1,20 +1,10 @@
-import type { HostsSpec } from "../../../config/types";
 import { Host } from "../../../engine/adapters/hosts/host";
 import { SECTION } from "../../../engine/adapters/hosts/scripts";
 import type { Ssh } from "../../../engine/adapters/hosts/ssh";
 import { Cluster } from "../../../engine/cluster";
 import { withAdvice } from "../../../engine/data";
 import type { LivePod } from "../../../engine/ports";
-
-const place = { name: "etcd-0", address: "10.0.0.1", listenAddress: "10.0.0.1" };
-const hosts: HostsSpec = {
-  members: [place],
-  binary: "/usr/local/bin/etcd",
-  dataDir: "/var/lib/etcd",
-  configDir: "/etc/etcd",
-  service: "etcd",
-  user: "etcd",
-};
+import { hosts, place } from "./one-host";
 
 const UNIT = 'Environment="PULUMI_ETCD_TEMPLATE_HASH=abc"\nExecStart=/usr/local/bin/etcd \\\n';
 

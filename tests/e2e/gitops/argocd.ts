@@ -6,7 +6,16 @@ import { BackgroundCommand, yielding } from "../harness/program/command";
 import type { Scenario } from "../harness/scenario";
 
 const API = "argoproj.io/v1alpha1";
-const REDIS = "127.0.0.1:26379";
+
+/** Files that run at the same time share the cluster's network, so each worker has its own ports. */
+const FIRST_PORT = 28_000 + 10 * Number(process.env.JEST_WORKER_ID);
+const PORTS = {
+  redis: FIRST_PORT,
+  repository: FIRST_PORT + 1,
+  repositoryMetrics: FIRST_PORT + 2,
+  controllerMetrics: FIRST_PORT + 3,
+};
+const REDIS = `127.0.0.1:${PORTS.redis}`;
 
 /** The name of the etcd cluster, so that tracking by label takes the command's own objects for those of the Application. */
 const NAME = "etcd";
@@ -55,10 +64,10 @@ export class ArgoCd {
     };
     await kube.apply({ apiVersion: API, kind: "Application", metadata: own(NAME), spec });
     const temporary = mkdtempSync(join(folder, "argocd-"));
-    this.spawn("redis-server", "--bind 127.0.0.1 --port 26379 --appendonly no", {}, temporary);
-    const server = `--address 127.0.0.1 --metrics-address 127.0.0.1 --port 28081 --metrics-port 28084 --disable-tls --redis ${REDIS}`;
+    this.spawn("redis-server", `--bind 127.0.0.1 --port ${PORTS.redis} --appendonly no`, {}, temporary);
+    const server = `--address 127.0.0.1 --metrics-address 127.0.0.1 --port ${PORTS.repository} --metrics-port ${PORTS.repositoryMetrics} --disable-tls --redis ${REDIS}`;
     this.spawn("argocd", server, { ARGOCD_BINARY_NAME: "argocd-repo-server", TMPDIR: temporary });
-    const controller = `-n ${namespace} --redis ${REDIS} --repo-server 127.0.0.1:28081 --repo-server-plaintext --metrics-port 28082`;
+    const controller = `-n ${namespace} --redis ${REDIS} --repo-server 127.0.0.1:${PORTS.repository} --repo-server-plaintext --metrics-port ${PORTS.controllerMetrics}`;
     this.spawn("argocd", controller, {
       ARGOCD_BINARY_NAME: "argocd-application-controller",
       ARGOCD_FAKE_IN_CLUSTER: "true",

@@ -50,12 +50,13 @@ export class ArgoCd {
       metadata: own("argocd-secret"),
       stringData: { "server.secretkey": "test" },
     });
-    const anywhere = {
+    const project = {
       sourceRepos: ["*"],
-      destinations: [{ server: "*", namespace: "*" }],
+      // With tracking by label, Argo CD would also prune the clusters of other tests, which have the same name.
+      destinations: [{ server: "*", namespace: `${namespace}*` }],
       clusterResourceWhitelist: [{ group: "*", kind: "*" }],
     };
-    await kube.apply({ apiVersion: API, kind: "AppProject", metadata: own("default"), spec: anywhere });
+    await kube.apply({ apiVersion: API, kind: "AppProject", metadata: own("default"), spec: project });
     const spec = {
       project: "default",
       source: { repoURL: `file://${repository}`, targetRevision: "main", path: "dist" },

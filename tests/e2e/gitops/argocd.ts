@@ -106,6 +106,16 @@ export class ArgoCd {
     });
   }
 
+  /** Returns when a sync would have pruned these objects, but for their annotations. */
+  async awaitSkippedPruning(names: string[]): Promise<void> {
+    await eventually(`a sync that does not prune ${names.join(", ")}`, 120_000, async () => {
+      const { status } = await this.scenario.kube.get(API, "Application", NAME, this.scenario.namespace);
+      const skipped = status.operationState.syncResult.resources.filter((each) => each.status === "PruneSkipped");
+      expect(skipped.map(({ name }) => name)).toEqual(expect.arrayContaining(names));
+      return true;
+    });
+  }
+
   /** Returns when a sync waits for members that cannot become ready. */
   async awaitWaitingSync(): Promise<void> {
     await eventually("a sync that waits for the members", 240_000, async () => {

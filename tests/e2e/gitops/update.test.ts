@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describeOnCluster, eventually, onScenario } from "../harness";
@@ -15,6 +15,8 @@ import { ArgoCd } from "./argocd";
 
 const STEP_MS = 20 * 60_000;
 const ROOT = { name: "root", password: "7d1b9e3c5a8f2c4e6b0d7a9f" };
+/** What the guide recommends if Argo CD tracks by label. */
+const NOT_PRUNED = { "argocd.argoproj.io/sync-options": "Prune=false,Delete=false" };
 
 let project: Cdk8sProject;
 
@@ -127,9 +129,32 @@ function describeLife(pipeline: "argocd" | "kubectl") {
     await current().membersUp();
   }
 
+  /** Argo CD claims the members' PVCs once their StatefulSet is gone, so it takes a second sync to prune them. */
+  async function removeFromRepository() {
+    const { kube, namespace, members } = current();
+    project.setProps({ ...base(), ...tls(2), storage: { size: "1Gi", annotations: NOT_PRUNED } });
+    await project.update(flags());
+    await argo.awaitSyncedAndHealthy();
+    const commitOnly = (value: string) => {
+      const left = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "later", namespace }, data: { value } };
+      writeFileSync(join(project.folder, "dist/shop.k8s.yaml"), JSON.stringify(left));
+      return project.shell(`git commit -qam ${value} && ${argo.refresh}`);
+    };
+    await commitOnly("first");
+    await kubectl(current(), "-n", namespace, "wait", "--for=delete", "statefulset/etcd", "--timeout=2m");
+    await commitOnly("second");
+    const claims = members.map(({ name }) => `data-${name}`);
+    await argo.awaitSkippedPruning(claims);
+    for (const name of claims) {
+      const { metadata } = await kube.get("v1", "PersistentVolumeClaim", name, namespace);
+      expect(metadata.deletionTimestamp).toBeUndefined();
+    }
+  }
+
   if (pipeline === "argocd") {
     change("adds TLS", "http", "https", () => tls(1), 6, applyAndKill);
     change("rotates the CA", "https", "https", () => tls(2), 6);
+    step("keeps annotated volumes when the cluster is removed from the repository", removeFromRepository, STEP_MS);
     return;
   }
 

@@ -6,6 +6,7 @@ import { hosts as provider } from "../../../components/providers/hosts";
 import { EngineReport } from "../../../components/providers/report";
 import { fromWire, toWire } from "../../../components/state/wire";
 import { parseHosts } from "../../../config";
+import { Channel } from "../../../engine/adapters/etcd/client";
 import { installScript } from "../../../manifests";
 import { eventually, findEtcd } from "../../integration/adapters/etcd/etcd-process";
 import { TestAuthority } from "../../integration/adapters/etcd/tls-material";
@@ -28,6 +29,7 @@ export class HostsStack {
   readonly leaf;
   /** Those of the members, by their list of hosts. */
   private readonly leaves = new Map();
+  private readonly etcdCalls = jest.spyOn(Channel.prototype, "call");
 
   /** The program lists the first three machines, unless it says otherwise. */
   constructor(readonly hosts) {
@@ -37,6 +39,8 @@ export class HostsStack {
   }
 
   async remove() {
+    // A provider's connections end with its process. Here, they would be renewed after Jest has ended the file.
+    for (const channel of this.etcdCalls.mock.contexts) channel.close();
     await this.cluster.remove();
     this.authority.remove();
   }

@@ -336,8 +336,10 @@ export function exchangeScript(folder: string, file: HostFile, expected: string)
   const path = quote(file.path);
   return shellScript([
     ...PUT,
-    makeParents(folder),
-    `mkdir -p -m 0755 ${quote(folder)}`,
+    // Only the first write creates the directory. A later one must not bring it back after a destroy.
+    ...(expected === "none"
+      ? [makeParents(folder), `mkdir -p -m 0755 ${quote(folder)}`]
+      : [`if [ ! -e ${path} ]; then echo conflict; return 0; fi`]),
     `exec 9>${quote(`${folder}/lock`)}`,
     "flock 9",
     "now=none",

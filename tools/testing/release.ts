@@ -5,7 +5,7 @@ import { runningCluster } from "../environment.ts";
 import { UserError } from "../errors.ts";
 import { report } from "../progress.ts";
 import { none, sum, type Tally } from "../tally.ts";
-import { currentRelease, hasPassed, isCurrent, lastResults, record } from "./results.ts";
+import { currentRelease, hasPassed, isCurrent, lastResults, record, recordFailureOfRun } from "./results.ts";
 import type { Suite } from "./suite.ts";
 
 /** These read the docs and all tests, so no earlier result holds for them. */
@@ -40,7 +40,11 @@ export async function release(name: string, { files, run }: Suite, behind?: Prom
     ...(name === "main" && { PULUMI_ETCD_KUBERNETES: "source" }),
   };
   const due = files.filter((file) => !done.some((result) => result.file === file));
-  return sum(kept, await withVariables(variables, () => run(due)));
+  const startedAt = new Date().toISOString();
+  const tally = await withVariables(variables, () => run(due));
+  const ran = lastResults(repository, name, due).filter(({ endedAt }) => endedAt >= startedAt);
+  if (tally.failures[0]) recordFailureOfRun(ran, tally.failures[0]);
+  return sum(kept, tally);
 }
 
 async function withVariables<T>(variables: NodeJS.ProcessEnv, work: () => Promise<T>): Promise<T> {

@@ -60,6 +60,12 @@ export function record(result: Omit<Result, "endedAt" | "diagnosis">, journal = 
   appendFileSync(journal, `\n${JSON.stringify(line)}\n`);
 }
 
+/** A run can fail although all of its files have passed, as when Jest ends with an error. Any of them may be the cause. */
+export function recordFailureOfRun(results: Result[], error: string, journal = JOURNAL): void {
+  if (!results.every(hasPassed)) return;
+  for (const result of results) record({ ...result, failed: 1, error }, journal);
+}
+
 function inOneLine(error: string): string {
   const text = stripVTControlCharacters(error)
     .replaceAll(`${process.cwd()}/`, "")

@@ -2,7 +2,7 @@ import { execSync } from "node:child_process";
 import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { hasPassed, isCurrent, lastResults, record } from "../../../tools/testing/results";
+import { hasPassed, isCurrent, lastResults, record, recordFailureOfRun } from "../../../tools/testing/results";
 
 const cwd = mkdtempSync(join(tmpdir(), "etcd-results-"));
 afterAll(() => rmSync(cwd, { recursive: true }));
@@ -61,4 +61,17 @@ test("the last result of a file counts, and a line that was cut off does not", (
     record({ suite, file, passed: 1, failed }, journal);
   appendFileSync(journal, '{"suite":"main","file":"c"');
   expect(lastResults(cwd, "main", ["a", "b", "c"], journal).map(hasPassed)).toEqual([false, true]);
+});
+
+test.each([
+  ["no file has failed", 0, ["Jest has ended with 1", "Jest has ended with 1"]],
+  ["a file has failed", 1, [undefined, undefined]],
+])("the files that share the failure of a run if %s", (name, failed, errors) => {
+  const journal = join(cwd, name);
+  record({ suite: "main", file: "a", passed: 1, failed: 0 }, journal);
+  record({ suite: "main", file: "b", passed: 1, failed }, journal);
+  const last = () => lastResults(cwd, "main", ["a", "b"], journal);
+  recordFailureOfRun(last(), "Jest has ended with 1", journal);
+  expect(last().map(({ error }) => error)).toEqual(errors);
+  expect(last().map(hasPassed)).toEqual([failed === 1, false]);
 });

@@ -1,3 +1,4 @@
+import { performance } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import { provider } from "../../../../components/providers/base";
 import { EtcdAdapter, Memory } from "../../../../engine/adapters";
@@ -71,7 +72,10 @@ describeWithEtcd("connections to a member", () => {
   });
 
   test("reads of the metrics that begin together share one request", async () => {
-    await Promise.all([etcd.identity(pod, 5000), etcd.peers(pod, 5000), etcd.roundTrips(pod, 5000)]);
+    // A busy machine can pause this process between two of the calls.
+    const now = jest.spyOn(performance, "now").mockReturnValue(performance.now());
+    const reads = [etcd.identity(pod, 5000), etcd.peers(pod, 5000), etcd.roundTrips(pod, 5000)];
+    await Promise.all(reads).finally(() => now.mockRestore());
     expect(opened).toHaveLength(1);
   });
 

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { performance } from "node:perf_hooks";
 import { parseSpec } from "../../../../config";
 import { KubeAdapter, Memory } from "../../../../engine/adapters";
 import { FakeApiServer, failure } from "./fake-api-server";
@@ -27,7 +27,10 @@ beforeEach(async () => {
   api.on("POST", `${PODS}/etcd-0/eviction`, { status: 201 });
 });
 
-afterEach(() => api.stop());
+afterEach(() => {
+  jest.restoreAllMocks();
+  return api.stop();
+});
 
 const watches = () => api.asked("GET", PODS).filter(({ query }) => query.watch);
 
@@ -51,11 +54,14 @@ test.each([
 });
 
 test.each([
-  ["not if it has just been listed", () => kube.pods(spec), 0],
-  ["if the list is older", () => kube.pods(spec).then(() => sleep(100)), 1],
-  ["if the list may have come from a cache", () => kube.remembering(new Memory()).pods(spec), 1],
-])("a pod is read before its eviction: %s", async (_, list, reads) => {
-  await list();
+  ["not if it has just been listed", () => kube, 50, 0],
+  ["if the list is older", () => kube, 51, 1],
+  ["if the list may have come from a cache", () => kube.remembering(new Memory()), 0, 1],
+])("a pod is read before its eviction: %s", async (_, lister, ageMs, reads) => {
+  // A busy machine can pause this process for longer than a list counts as recent.
+  const now = jest.spyOn(performance, "now").mockReturnValue(1000);
+  await lister().pods(spec);
+  now.mockReturnValue(1000 + ageMs);
   expect(await kube.evict("db", "etcd-0", "u1")).toBe("evicted");
   expect(api.asked("GET", `${PODS}/etcd-0`)).toHaveLength(reads);
 });

@@ -110,9 +110,12 @@ export class Channel {
   }
 }
 
+let loaded: typeof import("etcd3") | undefined;
+
 /** The library takes a fifth of a second to load, and Pulumi waits for the first check, which does not need it. */
 function newClient(options: IOptions): Etcd3 {
-  return new (require("etcd3") as typeof import("etcd3")).Etcd3(options);
+  loaded ??= require("etcd3") as typeof import("etcd3");
+  return new loaded.Etcd3(options);
 }
 
 function clientOptions({ path }: Tunnel, member: MemberAddress): IOptions {

@@ -153,6 +153,14 @@ describe("the preview", () => {
   });
 });
 
+test("an application that recovers after the update has given up on it needs no further update", async () => {
+  const faults = [{ kind: "application-unready", after: "update 1", choice: 39 }];
+  const shapes = ["Deployment", "Deployment"];
+  const story = await ClientStory.begin({ change: "rotation", shapes, pods: 2, durations: [11], faults });
+  (await story.live()).verify();
+  expect(story.restarts.applications).toEqual([1, 1]);
+});
+
 test("a declared application can always connect, under faults", async () => {
   const tally = new Tally("applications");
   const property = fc.asyncProperty(clientSchedule, async (drawn) => {

@@ -43,6 +43,7 @@ export class Application {
   private readonly templates: PodTemplate[] = [];
   private observed = 1;
   private made = 0;
+  private wasMended = false;
 
   constructor(
     private readonly world: World,
@@ -85,7 +86,13 @@ export class Application {
     this.change({ ...this.template, metadata: { ...metadata, annotations } });
   }
 
+  /** Whether it is finishing a rollout that a fault had held up. */
+  get isCatchingUp(): boolean {
+    return this.wasMended && !this.isBroken && this.pods.some(({ template }) => template !== this.template);
+  }
+
   mend(): void {
+    this.wasMended = true;
     for (const each of [this, ...this.pods]) each.isBroken = false;
   }
 

@@ -137,6 +137,8 @@ export class Scenario {
   private async lookOnce(spec: EtcdSpec): Promise<void> {
     const { world, state } = this;
     world.timeline.advance(30_000);
+    // The plan rightly waits for the old pods of an application that has recovered after the update.
+    if (world.clients.applications.some(({ isCatchingUp }) => isCatchingUp)) world.timeline.advance(300_000);
     const latest = world.workload?.observed.revision;
     const settled = world.pods.map(livePod).filter(({ ready, revision }) => ready && revision === latest);
     if (world.workload?.edited || settled.length < spec.replicas) return;

@@ -28,15 +28,20 @@ export async function removeMember(health: HealthCheck, member: Leaving, pods: L
 }
 
 async function prepare(health: HealthCheck, { id, name, pod, isBehindService }: Leaving): Promise<string | undefined> {
-  if (pod?.ready && !pod.terminating && (await answers(health.cluster, pod))) {
+  const leads = `${name} has just become the leader`;
+  const isServing = pod?.ready && !pod.terminating && (await answers(health.cluster, pod));
+  const isStopping = pod?.stopping && isBehindService;
+  if (isServing) {
     const verdict = await health.askWithout(name);
     if (typeof verdict === "string") return verdict;
-    if (verdict.leaderId === id) return `${name} has just become the leader`;
+    if (verdict.leaderId === id) return leads;
     if (!isBehindService || !keepsQuorumWithout(verdict, name)) return undefined;
-    if ((await drain(health, pod)) === "leads") return `${name} has just become the leader`;
-  } else if (pod?.stopping && isBehindService) await untilStopped(health, pod);
+    if ((await drain(health, pod)) === "leads") return leads;
+  } else if (isStopping) await untilStopped(health, pod);
   const verdict = await health.ask(name);
-  return typeof verdict === "string" ? verdict : undefined;
+  if (typeof verdict === "string") return verdict;
+  // Its pod is recreated after a stop, and may win an election. A leader that we cannot reach has to be removed as it is.
+  return (isServing || isStopping) && verdict.leaderId === id ? leads : undefined;
 }
 
 /**

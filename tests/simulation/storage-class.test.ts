@@ -138,6 +138,16 @@ test("members that do not answer for a moment are moved all the same", async () 
   (await move(3, [{ kind: "container-crash", at: "apply ConfigMap db-trust-bundle", choice: 0 }])).verify();
 });
 
+test("a member that leads after it was stopped for its removal hands over first", async () => {
+  const scenario = await move(3, [
+    { kind: "dns-cache", after: "update 1", choice: 0 },
+    { kind: "leader-at-eviction", at: "evict db-1", choice: 0 },
+    { kind: "unreachable", change: 1, call: 0, choice: 25 },
+  ]);
+  scenario.verify();
+  expect(scenario.invariants.moves[0].from).toBe("db-1");
+});
+
 test.each([
   ["", false, []],
   [", and the config is reverted", true, []],

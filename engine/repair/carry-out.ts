@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../config";
-import { type KubeObject, TEMPLATE_HASH } from "../../manifests";
+import { type KubeObject, stageOf, TEMPLATE_HASH } from "../../manifests";
 import { awaitServing } from "../certificates";
 import {
   awaitTemplate,
@@ -216,11 +216,13 @@ class RepairRestarter {
     if (sign) throw new FatalError("ETCD_TRUST_BROKEN", `no further member is restarted: ${sign}`);
   }
 
-  private async remove({ name, uid }: LivePod, workload: LiveWorkload): Promise<void> {
+  private async remove(old: LivePod, workload: LiveWorkload): Promise<void> {
+    const { name, uid } = old;
     const { cluster, journal } = this;
     const { pauses, tls, relays, refusesClients } = this.repair;
     // Members that accept the update's client get the stronger proof, which needs no connection that they cannot dial.
-    const reason = pauses ? "trust-repair-with-pause" : tls && !relays && !refusesClients ? "rejoined" : "trust-repair";
+    const acceptsClient = tls ? !relays && !refusesClients : stageOf(old.annotations)?.client === "bridge";
+    const reason = pauses ? "trust-repair-with-pause" : acceptsClient ? "rejoined" : "trust-repair";
     await cluster.wait("ETCD_RESTART_BLOCKED", `the eviction of ${name}`, async () => {
       const pod = (await cluster.pods()).find((each) => each.name === name && each.uid === uid);
       return pod ? stopMember(cluster, { reason, pod, workload, journal }) : { done: undefined };

@@ -1,5 +1,5 @@
 import { type Alias, certificateOf, heldSecretName, same } from "../../config";
-import { type MemberTls, type Stage, stageOf, TRUST_BUNDLE_KEY, TRUST_REVISION } from "../../manifests";
+import { type MemberTls, stageOf, TRUST_BUNDLE_KEY, TRUST_REVISION } from "../../manifests";
 import {
   type Cluster,
   hasKubernetes,
@@ -23,6 +23,7 @@ import {
   unionOfKnown,
   withoutExpired,
 } from "../x509";
+import { diallingWithTls, speaksTls } from "./bridged";
 import { expiredMounts, isRenewed, mountedSecrets } from "./expired-mounts";
 import type { awaitReissued } from "./reissued";
 import { canServePeers, findUnfit, fitPeerOf, type Unfit, withServerAsPeer, withSpecSecrets } from "./unfit";
@@ -85,7 +86,8 @@ export async function findRepair(
   const { cluster, liveTls } = observation;
   const lost = lostMember(observation.pods, cluster.spec.replicas);
   const pods = observation.pods.filter((pod) => speaksTls(stageOf(pod.annotations)) && pod.name !== lost);
-  if (!observation.workload || !liveTls || pods.length === 0) return undefined;
+  const dialling = diallingWithTls(observation).filter(({ name }) => name !== lost);
+  if (!observation.workload || !liveTls || pods.length + dialling.length === 0) return undefined;
   const [data, mounted] = await Promise.all([readRevisions(cluster), mountedLeaves(observation, awaitSecret)]);
   const leaves: Leaves = new Map(
     liveTls.certificates.map(({ alias, secretName }) => [alias, mounted.get(secretName)?.material]),
@@ -98,6 +100,9 @@ export async function findRepair(
   const mountedCas = data?.[TRUST_BUNDLE_KEY] ?? signerOf(leaves.get("peer"));
   const trustOf = (pod: LivePod) =>
     withoutExpired(startedBundle(data, pod.annotations) ?? trustWithoutRevision(pod, mountedCas, shown), now);
+  const peers = shown.filter(({ alias }) => alias === "peer");
+  const bridged = dialling.filter((pod) => trustOf(pod) !== undefined && !trustsAll(trustOf(pod), peers));
+  if (pods.length + bridged.length === 0) return undefined;
   const started = new Map(pods.map((pod) => [pod.name, trustOf(pod)]));
   const bundle = unionOfKnown(withoutExpired(known, now)) ?? known;
   const unusable = SHOWN.flatMap((alias) => unusableBecause(leaves, alias, known, now));
@@ -109,8 +114,7 @@ export async function findRepair(
   const unfit = await findUnfit(observation, mounted);
   if (unfit) return unfitFinding(observation, unfit, { behind, trusted, bundle });
   const refusing = pods.filter(({ name }) => !trustsAll(started.get(name), shown));
-  if (refusing.length === 0) return undefined;
-  const peers = shown.filter(({ alias }) => alias === "peer");
+  if (refusing.length + bridged.length === 0) return undefined;
   // Applying YAML with a new CA removes the bundle that members loaded. If they reject the new client certificate, that
   // shows that the bundle lacked the new CA.
   const isReplacedByYaml = observation.workload.declared !== undefined && !observation.members;
@@ -121,6 +125,7 @@ export async function findRepair(
   });
   // With one member lost, restarting any other member briefly loses the quorum.
   const pauses = refusesPeers || lost !== undefined;
+  if (bridged.length > 0) return { repair: repairOf([...new Set([...refusing, ...bridged])], pauses, bundle) };
   if (!refusesPeers && (await readHealth(cluster.trusting(bundle), lost, [NO_SPACE])).isHealthy)
     return unknownSigners(shown, unionOfKnown(data?.[TRUST_BUNDLE_KEY], wanted));
   const relays = refusesPeers && refusing.length === pods.length && (await canRelay(observation, trusted));
@@ -163,14 +168,6 @@ async function unfitFinding(
   const pauses = isolates || (behind.length > 0 && (!moves || unfit.aliases.includes("peer")));
   const coming = { ...repairOf(members, pauses, bundle), cause, relays, ...(moves && { tls: final }) };
   return { blocked: cause, isUnfit: true, ...(members.length > 0 && { repair: coming }) };
-}
-
-/**
- * Whether members on this stage verify peer or client certificates. Members on `plain` and `bridge` do not, so they
- * need no repair.
- */
-function speaksTls(stage: Stage | undefined): boolean {
-  return stage?.peer === "tls" || stage?.client === "tls";
 }
 
 /**

@@ -1,9 +1,11 @@
 import { PLAIN, type Stage, stageOf, TEMPLATE_HASH } from "../../manifests";
 import type { Observation } from "../cluster";
+import { lostMember } from "../data";
 import type { RollingRestart } from "../plan";
 import { type LivePod, tolerate } from "../ports";
 import { hashOf, isDown, offeredDefaults, type Rendering, sameStage } from "../restarts";
 import { revisionOf } from "../x509";
+import { isBridged } from "./bridged";
 import type { Repair } from "./find";
 import { relayMounts } from "./unfit";
 
@@ -15,7 +17,7 @@ export interface RepairPhase extends Repair {
 
 /** The rolling restarts of a repair. With a relay: that member, then the others, and then that member again. */
 export async function phasesOf(observation: Observation, repair: Repair): Promise<RepairPhase[]> {
-  if (!repair.relays) return [{ ...repair, purpose: repair.cause ? "repair-unfit" : "repair" }];
+  if (!repair.relays) return repair.cause ? [{ ...repair, purpose: "repair-unfit" }] : byStage(observation, repair);
   const order = await repairOrder(observation, repair.members);
   const name = repair.relay ?? order[0]!;
   const { relay, others } = relayMounts(observation, repair.tls ?? observation.liveTls!);
@@ -24,6 +26,18 @@ export async function phasesOf(observation: Observation, repair: Repair): Promis
     ...(repair.relay ? [] : [{ ...alone, tls: relay, purpose: "relay" as const }]),
     { ...repair, members: order.filter((each) => each !== name), tls: others, purpose: "repair-unfit" },
     { ...alone, tls: others, relays: false, purpose: "mount-new-secrets" },
+  ];
+}
+
+/** Each member keeps its stage. Those on `bridge` come last, because the others can reach them until then. */
+function byStage({ cluster, pods }: Observation, repair: Repair): RepairPhase[] {
+  const bridged = repair.members.filter((member) => pods.some((pod) => pod.name === member && isBridged(pod)));
+  const phase: RepairPhase = { ...repair, purpose: "repair" };
+  const others = repair.members.filter((member) => !bridged.includes(member));
+  if (bridged.length === 0 || others.length === 0) return [phase];
+  return [
+    { ...phase, members: others },
+    { ...phase, members: bridged, pauses: lostMember(pods, cluster.spec.replicas) !== undefined },
   ];
 }
 

@@ -1,3 +1,4 @@
+import { TRUST_REVISION } from "../../../manifests";
 import { type Cluster, FatalError, isOnHosts, type Journal, refuseForeignTemplate } from "../../cluster";
 import { deletedClaim, keepsVolume } from "../../data";
 import { needsEveryVoter } from "../../plan";
@@ -151,7 +152,11 @@ async function handOverToRestarted(cluster: Cluster, { pod, workload }: Restart,
   const verdict = await votingHealth(cluster).ask();
   const voters = typeof verdict === "string" ? [] : verdict.voters!;
   const from = voters.find((voter) => voter.pod.name === pod.name);
-  const to = voters.find((voter) => voter.pod.revision === workload.updateRevision);
+  const trust = workload.templateAnnotations[TRUST_REVISION];
+  // A member on another stage has another template, but can dial everybody if it has the CAs that the leader lacks.
+  const trusting = voters.filter((voter) => voter.pod.annotations[TRUST_REVISION] === trust);
+  const restarted = voters.find((voter) => voter.pod.revision === workload.updateRevision);
+  const to = restarted ?? (pod.annotations[TRUST_REVISION] === trust ? undefined : trusting[0]);
   if (!from || !to) return `${pod.name} is the leader, and cannot transfer leadership now`;
   await moveLeaderWithoutDials(cluster, from, to, journal);
   return `${pod.name} was the leader a moment ago`;

@@ -12,8 +12,8 @@ export type Stop = Restart | Drain | (Target & { reason: NoVote | Pause });
 export interface Restart {
   /**
    * With both `trust-repair` reasons, members reject the update's client. With `trust-repair-with-pause`, they also
-   * reject each other. `cut-off` means that the member runs without a leader. `rejoined` means that it did so until a
-   * member on the new template dialled it. With `put-back`, a member on a host starts with its previous unit.
+   * reject each other. `cut-off` means that the member runs without a leader. `rejoined` means that it has a
+   * leader only because others dial it. With `put-back`, a member on a host starts with its previous unit.
    */
   reason:
     | "rolling-restart"

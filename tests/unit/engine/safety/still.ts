@@ -36,7 +36,13 @@ export class Still {
     const template = { metadata: {}, spec: { containers: [{ name: "etcd", volumeMounts: [{ name: "data" }] }] } };
     const metadata = { name: "db", namespace: "data", creationTimestamp: dated() };
     const object = { apiVersion: "apps/v1", kind: "StatefulSet", metadata, spec: { template } };
-    const seen = { generation: 1, observedGeneration: 1, updateRevision: "new", annotations: {} };
+    const seen = {
+      generation: 1,
+      observedGeneration: 1,
+      updateRevision: "new",
+      annotations: {},
+      templateAnnotations: {},
+    };
     this.workload = { kind: "StatefulSet", uid: "set", replicas, object, ...seen };
     for (let ordinal = 0; ordinal < replicas; ordinal++) {
       this.pods.push(this.add(`db-${ordinal}`, ordinal, peerUrl(this.spec, ordinal, "http")));

@@ -1,5 +1,6 @@
 import { awaitStop, HealthCheck, LeaderWatch, scaling, stopMember, tryStop } from "../../../../engine/members";
 import { whyNotStop } from "../../../../engine/scheduling";
+import { TRUST_REVISION } from "../../../../manifests";
 import { BORN, dated, Still } from "./still";
 
 jest.mock("../../../../engine/scheduling", () => ({ whyNotStop: jest.fn() }));
@@ -207,6 +208,15 @@ describe("a member that has a leader again, but may be unable to dial it", () =>
     await stop(still.edit(2, { revision: "new" }), "rejoined", 0, { journal });
     await stop(still, "rejoined", 0, { journal });
     expect(still.deeds).toEqual([["moveLeader", "db-2"], evicted("db-0")]);
+  });
+
+  test("or to one on another template that has the CAs which the leader lacks", async () => {
+    const still = new Still();
+    const trusting = { [TRUST_REVISION]: "wide" };
+    still.workload.templateAnnotations = trusting;
+    await keeps(still, stop(still, "rejoined", 0, { journal }), "db-0 is the leader, and cannot transfer leadership");
+    await stop(still.edit(2, { annotations: trusting }), "rejoined", 0, { journal });
+    expect(still.deeds).toEqual([["moveLeader", "db-2"]]);
   });
 });
 

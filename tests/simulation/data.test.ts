@@ -51,3 +51,15 @@ test("a defragmentation is not forgotten when a restore follows an unfinished re
     { accident: ["volume lost", 0], edit: ["defragment", 0], kill: 11, cron: 0 },
     { accident: ["quorum lost", 0], edit: ["restore with discard", 0] },
   ]));
+
+test("a cluster is repaired after the end of a migration was combined with scaling, which is refused", () =>
+  liveStory({
+    replicas: 3,
+    tls: true,
+    migrates: true,
+    durations: [],
+    episodes: [
+      { accident: ["volume lost", 0], edit: ["scale", 0], cron: 0 },
+      { edit: ["scheduled update", 0], cron: 0 },
+    ],
+  }).then(({ scenario }) => expect(scenario.invariants.broken).toEqual([])));

@@ -24,6 +24,8 @@ function fromMessage({ world, config }: Stack, error: string): Partial<Config> |
   if (recover) return { ...NO_REQUEST, recover, replicas: Math.max(config.replicas, Number(ordinal) + 1) };
   const [, replicas] = /Set (?:it|etcd:replicas) to (\d)\b/.exec(error) ?? [];
   if (replicas) return { ...NO_REQUEST, replicas: Number(replicas) };
+  if (/etcd:replicas = \d: must be changed in a separate update/.test(error))
+    return { ...NO_REQUEST, replicas: world.replicas };
   if (error.includes("Leave backup.restore out")) return NO_REQUEST;
   if (error.includes("members that have left") && deleteVolumes(world, error)) return {};
   const [, learner] = /remove it \(etcdctl member remove (\w+)\)/.exec(error) ?? [];

@@ -194,6 +194,15 @@ test("the preview refuses a given peer certificate without the names of the Serv
   await asPlanned(scenario, givenSpec());
 });
 
+test("a member gets its name back in time if an interrupted scale-in is reverted", async () => {
+  const scenario = new Scenario(tls({}, 5), { durations: [] });
+  await scenario.until(tls({}, 5));
+  scenario.disturb([{ kind: "kill-after", at: "removeMember a4", choice: 0 }]);
+  await scenario.until(tls(), { to: tls({}, 5), wavering: false });
+  scenario.verify();
+  expect(urlCounts(scenario)).toEqual([2, 2, 2, 2, 2]);
+});
+
 test("whatever goes wrong, the members end under the right URLs", async () => {
   const changes = [...SWITCHES, ...TLS_CHANGES, ...OTHERS];
   const drawn = fc.record({ name: fc.constantFrom(...changes.map(([name]) => name)), chance: schedule(["template"]) });

@@ -1,4 +1,5 @@
 import { hasPeerService, withoutPeerService, withPeerService } from "../../../config";
+import { refreshMounts } from "../../certificates";
 import { type Cluster, FatalError } from "../../cluster";
 import {
   CACHED_MS,
@@ -34,6 +35,8 @@ export async function registerServices(cluster: Cluster): Promise<void> {
     const failed = await trial.run(group);
     const unreached = group.filter(({ id }) => failed.some(({ to }) => to.id === id));
     for (const voter of group) if (!unreached.includes(voter)) proven.add(voter.id);
+    // An interrupted update may have left a member with a certificate from before its Secret got the name back.
+    if (unreached.length > 0 && failures === 0 && cluster.spec.tls) await refreshMounts(cluster, verdict.seen!.pods);
     if (unreached.length < group.length || ++failures < TRIALS) return { done: false };
     for (const voter of unreached) await trial.set(voter, withoutPeerService);
     throw new FatalError("ETCD_PEER_SERVICE_UNREACHABLE", await whyUnreachable(cluster, failed));

@@ -35,7 +35,7 @@ export {
   requestFault,
   unfitFor,
 } from "./rules";
-export { awaitServing, notServing, refreshApplications, refreshMounts } from "./served";
+export { awaitServing, notServing, refreshApplications } from "./served";
 export {
   type CertificateObject,
   explain,

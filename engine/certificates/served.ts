@@ -1,7 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import { type Alias, CLIENT_PORT, certificateOf, PEER_PORT } from "../../config";
 import { stageOf } from "../../manifests";
-import { type Cluster, isOnKubernetes } from "../cluster";
+import { type Cluster, isOnKubernetes, refreshMounts } from "../cluster";
 import { ANY_FAILURE, type ClientCredentials, expected, type LivePod, type SecretMaterial, tolerate } from "../ports";
 import { certificatesOf } from "../x509";
 import { podsMounting } from "./release";
@@ -24,12 +24,6 @@ export async function awaitServing(cluster: Cluster): Promise<void> {
     },
     { soon: true },
   );
-}
-
-/** Makes the kubelets update the Secrets that the pods mount. */
-export async function refreshMounts({ platform, ports, spec }: Cluster, pods: Pick<LivePod, "name">[]): Promise<void> {
-  const names = pods.map(({ name }) => name);
-  await platform.certificates.refresh?.(spec, names, new Date(ports.clock.now()).toISOString());
 }
 
 /**

@@ -27,6 +27,7 @@ export { runningUpdate, withLease } from "./lease";
 export { untilAnswered } from "./long-call";
 export { managersOf } from "./managers";
 export { isMigrated, MIGRATION_MANAGER, oldWorkload, recordMigration } from "./migration";
+export { refreshMounts } from "./mounts";
 export { hasKubernetes, type KubeObservation, type Observation, observe, votersOf, withFirstMember } from "./observe";
 export { leaseName, platformPorts } from "./platform-ports";
 export { hasFormerPassword } from "./previous-password";

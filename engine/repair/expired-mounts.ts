@@ -1,6 +1,6 @@
 import { type Alias, certificateName, heldSecretName } from "../../config";
 import { CERT_MANAGER, holdsServer, type MemberTls } from "../../manifests";
-import { ISSUED_FOR, refreshMounts } from "../certificates";
+import { ISSUED_FOR } from "../certificates";
 import { assertSecretPermissions } from "../checks";
 import {
   type Cluster,
@@ -9,6 +9,7 @@ import {
   type KubeObservation,
   type Observation,
   readBundle,
+  refreshMounts,
   startedBundles,
 } from "../cluster";
 import type { PlanStep } from "../plan";

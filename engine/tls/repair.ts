@@ -1,7 +1,6 @@
 import { type CodedProblem, classify, type EtcdSpec, keyName } from "../../config";
 import type { Action, KubeAction, Planning, Update } from "../action";
-import { refreshMounts } from "../certificates";
-import { type Observation, Refusal, refuse } from "../cluster";
+import { type Observation, Refusal, refreshMounts, refuse } from "../cluster";
 import {
   awaitReissued,
   carryOutRepair,

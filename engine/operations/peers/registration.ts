@@ -1,6 +1,5 @@
 import { hasPeerService, withoutPeerService, withPeerService } from "../../../config";
-import { refreshMounts } from "../../certificates";
-import { type Cluster, FatalError } from "../../cluster";
+import { type Cluster, FatalError, refreshMounts } from "../../cluster";
 import {
   CACHED_MS,
   type ClusterHealth,

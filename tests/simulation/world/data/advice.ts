@@ -19,13 +19,13 @@ export async function followAdvice(stack: Stack): Promise<void> {
   stack.fail("the messages do not lead to a healthy cluster");
 }
 
-function fromMessage({ world, config }: Stack, error: string): Partial<Config> | undefined {
+function fromMessage({ world, config, scenario }: Stack, error: string): Partial<Config> | undefined {
   const [, recover, ordinal] = /Write (db-(\d)\S*) (?:instead|again)/.exec(error) ?? [];
   if (recover) return { ...NO_REQUEST, recover, replicas: Math.max(config.replicas, Number(ordinal) + 1) };
   const [, replicas] = /Set (?:it|etcd:replicas) to (\d)\b/.exec(error) ?? [];
   if (replicas) return { ...NO_REQUEST, replicas: Number(replicas) };
   if (/etcd:replicas = \d: must be changed in a separate update/.test(error))
-    return { ...NO_REQUEST, replicas: world.replicas };
+    return { ...NO_REQUEST, replicas: scenario.state.spec.replicas };
   if (error.includes("Leave backup.restore out")) return NO_REQUEST;
   if (error.includes("members that have left") && deleteVolumes(world, error)) return {};
   const [, learner] = /remove it \(etcdctl member remove (\w+)\)/.exec(error) ?? [];

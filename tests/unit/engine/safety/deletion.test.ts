@@ -116,6 +116,38 @@ describe("a claim of a first install", () => {
   });
 });
 
+describe("a claim whose member had no data", () => {
+  function stopped() {
+    const still = Object.assign(new Still(), { pods: [] });
+    still.workload.replicas = 0;
+    return still;
+  }
+
+  test("is deleted once all members have stopped", () => deletes(stopped(), "blank"));
+
+  test.each([
+    ["the workload still asks for a member", ({ workload }) => Object.assign(workload, { replicas: 1 })],
+    ["a pod is left", ({ pods }) => pods.push(new Still().pods[1])],
+    ["the workload is gone", (still) => Object.assign(still, { workload: undefined })],
+  ])("stays if %s", async (_, change) => {
+    const still = stopped();
+    change(still);
+    await keeps(still, "blank", "the members have not stopped");
+  });
+
+  test.each([
+    ...DOUBTS,
+    [
+      "has the mark of a running member",
+      ({ claims }) => Object.assign(claims[0].metadata.annotations, { [PEER_SCHEME]: "http" }),
+    ],
+  ])("stays if it %s", async (_, change) => {
+    const still = stopped();
+    change(still);
+    await keeps(still, "blank", "data-db-0 may hold data");
+  });
+});
+
 test.each([
   ["made again", withMetadata({ uid: "next" })],
   ["deleted", withMetadata({ deletionTimestamp: dated() })],

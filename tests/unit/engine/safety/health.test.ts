@@ -48,7 +48,10 @@ test.each([
   [answering("db-1", { term: 1n, appliedIndex: 1n }), "db-1 and db-0 disagree"],
   [answering("db-1", { errors: ["disk"] }), "db-1: reports disk"],
   [answering("db-0", { appliedIndex: 8n, raftIndex: 8n }), "db-0: has applied 8 of the leader's 9"],
-  [answering("db-1", alarmed("NOSPACE")), "the NOSPACE alarm is raised .writes are rejected"],
+  [
+    answering("db-1", alarmed("NOSPACE")),
+    "the NOSPACE alarm is raised .writes are rejected.*maintenance.defragment.*settings.quota",
+  ],
   [(still) => still.alarms.push("CORRUPT"), "the CORRUPT alarm is raised .the data"],
   [(still) => still.alarms.push("3"), /^alarm 3 is raised$/],
   [stranger(), "voter far: has no pod"],
@@ -181,7 +184,7 @@ test.each([
   [1000, true],
   [1001, false],
 ])("a wait keeps a verdict that is %i ms old: %s", async (age, isKept) => {
-  const still = new Still();
+  const still = Object.assign(new Still(), { now: 5000 });
   const health = new HealthCheck(still.cluster);
   const first = await health.keepValid();
   still.now += age;

@@ -181,6 +181,18 @@ describe("a member that runs without a leader", () => {
     await keeps(still, stop(still, "cut-off", 2, more), UNPROVEN);
   });
 
+  test("keeps running if its caller saw an earlier pod than the one that was watched", async () => {
+    const still = leaderless();
+    const pod = { ...still.pods[2], uid: "earlier" };
+    await keeps(still, stop(still, "cut-off", 2, { ...(await watched(still)), pod }), UNPROVEN);
+  });
+
+  test("overrides a budget if its pod is not ready", async () => {
+    const still = Object.assign(leaderless().edit(2, { ready: false }), { eviction: "blocked" });
+    await stop(still, "cut-off", 2, await watched(still));
+    expect(still.deeds.at(-1)).toEqual(["deletePod", "data", "db-2", "uid-db-2"]);
+  });
+
   test("keeps running if another pod was watched", async () => {
     const still = leaderless();
     const more = await watched(still);
@@ -210,7 +222,24 @@ describe("a member that has a leader again, but may be unable to dial it", () =>
     expect(still.deeds).toEqual([["moveLeader", "db-2"], evicted("db-0")]);
   });
 
-  test("or to one on another template that has the CAs which the leader lacks", async () => {
+  test("hands over its own leadership, and then needs a new proof", async () => {
+    const still = Object.assign(new Still().edit(2, { revision: "new" }), { leader: "db-1" });
+    const asked = [];
+    still.onCall = (name, [address]) => name === "moveLeader" && asked.push(address.pod);
+    expect([await stop(still, "rejoined", 1, { journal }), asked]).toEqual([
+      "db-1 was the leader a moment ago",
+      ["db-1"],
+    ]);
+  });
+
+  test("keeps the leadership if another member has just failed", async () => {
+    const still = new Still().edit(2, { revision: "new" });
+    const more = { ...(await passed(still, "db-0")), journal };
+    still.alarms.push("NOSPACE");
+    await keeps(still, stop(still, "rejoined", 0, more), "cannot transfer leadership now");
+  });
+
+  test("hands the leadership to a member on another template that has the CAs which the leader lacks", async () => {
     const still = new Still();
     const trusting = { [TRUST_REVISION]: "wide" };
     still.workload.templateAnnotations = trusting;
@@ -284,6 +313,16 @@ describe("a restart", () => {
     await stop(still, "put-back");
     expect(still.deeds).toEqual([["putBack", "db-2"]]);
   });
+
+  test("on hosts needs that unit for a member that runs, even if it is not ready, but not for one that is down", async () => {
+    const unitFaults = ["a", "b"].map((file) => ({ rule: `lacks ${file}`, fix: "Add it" }));
+    const still = Object.assign(new Still().onHosts().edit(2, { ready: false }), { unitFaults });
+    await expect(stop(still, "rolling-restart")).rejects.toMatchObject({
+      failureCode: "ETCD_RESTART_BLOCKED",
+      message: expect.stringMatching(/lacks a\. Add it\n.*lacks b/),
+    });
+    expect(await stop(still.crash(2), "revival")).toEqual(STOPPED);
+  });
 });
 
 test.each([
@@ -293,6 +332,7 @@ test.each([
   ["rollback", true, false],
   ["rollback", false, true],
   ["revival", false, true],
+  ["rejoined", false, true],
   ["learner", false, true],
   ["trust-repair-with-pause", true, true],
 ])("%s of a pod whose readiness is %p overrides a budget: %p", async (reason, ready, overrides) => {

@@ -134,7 +134,8 @@ test("there are recorded states for every source of certificates", () => {
   expect(recorded).toEqual(expect.arrayContaining(["cb9b8f1/restored.json", "cb9b8f1/hosts.json"]));
   for (const release of ["608230b1/", "691e4637/", "0.3.0/", "0.4.0/", "0.5.0/"])
     expect(recorded.filter((path) => path.startsWith(release))).toHaveLength(7);
-  expect(recorded.filter((path) => path.startsWith("0.6.0/"))).toHaveLength(8);
+  for (const release of ["0.6.0/", "0.7.0/"])
+    expect(recorded.filter((path) => path.startsWith(release))).toHaveLength(8);
 });
 
 test("members on the hosts of cb9b8f1 keep their units, which no state contains", () => {

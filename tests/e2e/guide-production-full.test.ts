@@ -34,10 +34,7 @@ function describeGuide(): void {
   const caBundle = () => project.pulumi("stack", "output", "caBundle");
 
   /** Install scripts would download Pulumi's plugins. */
-  const runJob = () =>
-    project
-      .with({ npm_config_ignore_scripts: "true", npm_config_prefer_offline: "true" })
-      .shell(block("from CI or cron"));
+  const runJob = () => project.with({ npm_config_ignore_scripts: "true" }).shell(block("from CI or cron"));
 
   beforeAll(async () => {
     if (await kube().get("v1", "Namespace", NAMESPACE)) throw new Error(`the namespace ${NAMESPACE} exists`);

@@ -10,7 +10,7 @@ jest.setTimeout(600_000);
 // Earlier releases brought typescript, ts-node and @types/node. These are their projects after an upgrade, in which npm removes them.
 let project: string;
 const run = (...command: string[]) => installStep(command, project, process.env);
-const install = (...names: string[]) => run("npm", "install", "--ignore-scripts", "--prefer-offline", ...names);
+const install = (...names: string[]) => run("npm", "install", "--ignore-scripts", ...names);
 
 const programs = globSync(join(repository, "tests/unit/releases/*/program.ts"));
 const nameOf = (program: string): string => `release-${basename(dirname(program))}.ts`;

@@ -64,6 +64,6 @@ let version: string | undefined;
 
 function goVersion(): string {
   version ??= spawnSync("go", ["env", "GOVERSION"], { encoding: "utf8", cwd: modulesRoot }).stdout?.trim();
-  if (!version) throw new UserError("Go is missing: install Go 1.26.6 or newer and put it on PATH");
+  if (!version) throw new UserError("Go is missing: install Go 1.27 or newer and put it on PATH");
   return version;
 }

@@ -1,4 +1,4 @@
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /source
 COPY . .
 RUN CGO_ENABLED=0 go build -o /orders .

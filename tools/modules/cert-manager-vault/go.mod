@@ -1,7 +1,7 @@
 module pulumi-etcd/cert-manager-vault
 
 // The versions are those of ../programs, so that Go compiles the common packages once.
-go 1.26.6
+go 1.27.0
 
 godebug default=go1.26
 

@@ -1,7 +1,7 @@
 module github.com/cert-manager/cert-manager/pulumi-etcd-webhook
 
 // The versions are those of ../programs, so that Go compiles the common packages once.
-go 1.26.6
+go 1.27.0
 
 godebug default=go1.26
 

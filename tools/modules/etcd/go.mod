@@ -1,6 +1,8 @@
 module pulumi-etcd/tools/etcd
 
-go 1.26.0
+go 1.27.0
+
+godebug default=go1.26
 
 tool (
 	go.etcd.io/etcd/etcdctl/v3

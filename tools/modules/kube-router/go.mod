@@ -1,6 +1,8 @@
 module pulumi-etcd/tools/kube-router
 
-go 1.26.0
+go 1.27.0
+
+godebug default=go1.26
 
 tool github.com/cloudnativelabs/kube-router/v2/cmd/kube-router
 

@@ -1,6 +1,8 @@
 module pulumi-etcd/tools/pulumi-language-nodejs
 
-go 1.26.0
+go 1.27.0
+
+godebug default=go1.26
 
 tool github.com/pulumi/pulumi/sdk/v3/nodejs/cmd/pulumi-language-nodejs
 

@@ -1,6 +1,8 @@
 module github.com/hashicorp/terraform-provider-tls/pulumi-resource-tls
 
-go 1.26.0
+go 1.27.0
+
+godebug default=go1.26
 
 require (
 	github.com/hashicorp/terraform-provider-tls v1.2.1-0.20260130152455-857b38cda3fc

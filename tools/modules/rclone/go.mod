@@ -1,6 +1,8 @@
 module pulumi-etcd/tools/rclone
 
-go 1.26.0
+go 1.27.0
+
+godebug default=go1.26
 
 require github.com/rclone/rclone v1.76.0
 

@@ -22,9 +22,6 @@ const BEGIN = "pulumi-etcd-begin";
 /** The reason code that an SSH server returns if its settings prohibit a connection (RFC 4254, 5.1). */
 const PROHIBITED = 1;
 
-/** A socket, or a channel of the jump host's connection. */
-type Link = Duplex & Partial<Pick<Socket, "ref" | "unref">>;
-
 /** An SSH server rejects more concurrent commands than its MaxSessions setting allows: 10 by default, fewer if hardened. */
 const COMMANDS_AT_ONCE = 4;
 
@@ -40,13 +37,14 @@ const SESSION_PAUSE_MS = 250;
 const SCRIPT_TIMEOUT_MS = 120_000;
 
 /**
- * One SSH connection to one host. It is opened by the first call, and reopened by the next call if it broke. It keeps
- * the process alive only while a command runs.
+ * One SSH connection to one host. It is opened by the first call, and reopened by the next call if it broke. Its
+ * keepalives keep the process running until it is closed.
  */
 export class Ssh {
   #client: Promise<Client> | undefined;
-  #link: Link | undefined;
-  #running = 0;
+  /** A socket, or a channel of the jump host's connection. */
+  #link: Duplex | undefined;
+  #isClosed = false;
   readonly roundTrip = new RoundTrip();
   readonly #commands = new Slots(COMMANDS_AT_ONCE);
   readonly #closed = new WeakSet<Client>();
@@ -91,22 +89,17 @@ export class Ssh {
     });
   }
 
-  /** Closes the connection. The next call opens a new one. */
+  /** Closes the connection for good: work in the background would otherwise open a new one that nobody closes. */
   async close(): Promise<void> {
+    this.#isClosed = true;
     const client = await this.#client?.catch(() => undefined);
-    this.#client = undefined;
     client?.end();
     await this.#jump?.close();
   }
 
   async #exec(command: string, input: string | Readable, timeoutMs: number): Promise<string> {
     const client = await this.#connected();
-    this.#hold(1);
-    try {
-      return await this.#commands.run(() => this.#perform(client, this.#asRoot(command), input, timeoutMs));
-    } finally {
-      this.#hold(-1);
-    }
+    return this.#commands.run(() => this.#perform(client, this.#asRoot(command), input, timeoutMs));
   }
 
   #asRoot(command: string): string {
@@ -176,14 +169,8 @@ export class Ssh {
     });
   }
 
-  #hold(change: number): void {
-    this.#running += change;
-    if (this.#running > 0) this.#link?.ref?.();
-    else this.#link?.unref?.();
-    if (this.#jump) this.#jump.#hold(change);
-  }
-
   #connected(): Promise<Client> {
+    if (this.#isClosed) return Promise.reject(this.#error("Unreachable", "the SSH connection was closed"));
     this.#client ??= this.#connect();
     return this.#client;
   }
@@ -212,12 +199,11 @@ export class Ssh {
         return refused === undefined;
       },
     };
-    const link: Link = await (this.#jump ? this.#reachThrough(this.#jump) : this.#reach(host, port));
+    const link = await (this.#jump ? this.#reachThrough(this.#jump) : this.#reach(host, port));
     const client = new Client();
     return new Promise((resolve, reject) => {
       client.on("ready", () => {
         this.#link = link;
-        this.#hold(0);
         resolve(client);
       });
       client.on("error", (error) => reject(this.#connectError(error, refused)));
@@ -264,7 +250,7 @@ export class Ssh {
     });
   }
 
-  async #reachThrough(jump: Ssh): Promise<Link> {
+  async #reachThrough(jump: Ssh): Promise<Duplex> {
     const { host, port } = this.access;
     const target = `${host}:${port} from the jump host ${jump.access.host}`;
     await jump.#connected();

@@ -101,9 +101,7 @@ export interface IssuerSpec extends IssuerSettings {
 
 /** CA certificates, as PEM text or in an object in the cluster's namespace. */
 export type TrustedCa =
-  | { pem: string }
-  | { configMap: { name: string; key: string } }
-  | { secret: { name: string; key: string } };
+  { pem: string } | { configMap: { name: string; key: string } } | { secret: { name: string; key: string } };
 
 /** The cluster's own CA. The program creates it; its key exists only in the Pulumi state. */
 export interface CaSpec {

@@ -1,11 +1,10 @@
 const swc = [
   "@swc/jest",
-  { jsc: { target: "es2022", parser: { syntax: "typescript" } }, module: { type: "commonjs" } },
+  { jsc: { target: "es2024", parser: { syntax: "typescript" } }, module: { type: "commonjs" } },
 ];
 
-// Before Node 24.9, Jest can require ES modules only if they are compiled to CommonJS.
-const isOldNode = process.versions.node.localeCompare("24.9", "en", { numeric: true }) < 0;
-const ES_MODULES = "@kubernetes/client-node|openid-client|oauth4webapi|jose|socks-proxy-agent|agent-base";
+// Most test runs leave out Jest's support for ES modules, with which Node compiles all modules again for each file.
+const ES_MODULES = "@peculiar|asn1js|fast-check|pure-rand";
 
 /** @type {import("jest").Config} */
 module.exports = {
@@ -15,7 +14,7 @@ module.exports = {
   modulePathIgnorePatterns: ["<rootDir>/dist/"],
   // Examples import the package by its name.
   moduleNameMapper: { "^pulumi-etcd$": "<rootDir>/components", "^pulumi-etcd/cdk8s$": "<rootDir>/construct" },
-  transform: { "\\.ts$": swc, ...(isOldNode && { "/node_modules/.*\\.js$": swc }) },
-  transformIgnorePatterns: [`/node_modules/(?!${ES_MODULES})`],
+  transform: { "\\.ts$": swc, [`/node_modules/(${ES_MODULES})/.*\\.js$`]: swc },
+  transformIgnorePatterns: [`/node_modules/(?!(${ES_MODULES})/)`],
   snapshotFormat: { escapeString: false, printBasicPrototype: false },
 };

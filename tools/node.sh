@@ -4,9 +4,9 @@
 set -eu
 
 minimum=$(sed -n 's/.*"node": ">=\([0-9.]*\)".*/\1/p' "$(dirname "$0")/../package.json")
-pinned=24.22.3
+pinned=26.15.1
 
-# Node 23 before 23.6 is newer than the minimum, but does not run TypeScript.
+# Some distributions build Node without its support for TypeScript.
 suits() {
     new="process.versions.node.localeCompare('$minimum', 'en', { numeric: true }) >= 0"
     [ "$("$1" -p "$new && process.features.typescript ? 'yes' : 'no'" 2>/dev/null)" = yes ]

@@ -162,11 +162,7 @@ export interface Clock {
 
 /** Conditions that KubeDB reports for the same phases. */
 export type ConditionType =
-  | "CertificateSynced"
-  | "UpdateEtcdPetSet"
-  | "RestartEtcdPods"
-  | "UpdateDatabase"
-  | "Successful";
+  "CertificateSynced" | "UpdateEtcdPetSet" | "RestartEtcdPods" | "UpdateDatabase" | "Successful";
 
 export interface Condition {
   type: ConditionType;

@@ -41,9 +41,7 @@ export interface RollingRestart {
 }
 
 export type RestartAction =
-  | { kind: "template" }
-  | { kind: "register-both" | "register-final" | "restart"; member: string }
-  | MoveLeader;
+  { kind: "template" } | { kind: "register-both" | "register-final" | "restart"; member: string } | MoveLeader;
 
 export type RollingStep = RestartAction & {
   during: "rolling-restart";
@@ -106,10 +104,7 @@ export interface RestoreStep {
 }
 
 export type MaintenanceStep =
-  | { kind: "compact"; keep: number }
-  | { kind: "defragment"; member: string }
-  | { kind: "disarm" }
-  | MoveLeader;
+  { kind: "compact"; keep: number } | { kind: "defragment"; member: string } | { kind: "disarm" } | MoveLeader;
 
 /** A step that is not part of a longer sequence. */
 export type SingleStep = { during?: undefined } & (

@@ -21,8 +21,7 @@ export interface RestartObservation {
 }
 
 export type Wait =
-  | { for: "health" | "member-list" | "member-down" | "next-observation" }
-  | { for: "registration"; step: RestartAction };
+  { for: "health" | "member-list" | "member-down" | "next-observation" } | { for: "registration"; step: RestartAction };
 
 export type Decision = { do: RestartAction } | { wait: Wait } | { isComplete: true };
 

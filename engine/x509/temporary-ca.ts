@@ -1,4 +1,4 @@
-import { createHash, generateKeyPairSync, type KeyObject, type KeyPairKeyObjectResult } from "node:crypto";
+import { createHash, generateKeyPairSync, type KeyObject } from "node:crypto";
 import type { Extension } from "@peculiar/asn1-x509";
 import type { CertificateSpec, KeySpec } from "../../config";
 import { asn1 } from "./asn1";
@@ -12,10 +12,15 @@ const LIFETIME_MS = 30 * 24 * 60 * 60 * 1000;
 /** The parameters of a certificate request. */
 export type LeafRequest = Pick<CertificateSpec, "commonName" | "dnsNames" | "ipAddresses" | "privateKey">;
 
+interface KeyPair {
+  publicKey: KeyObject;
+  privateKey: KeyObject;
+}
+
 interface Signer {
   name: string;
   now: number;
-  keys: KeyPairKeyObjectResult;
+  keys: KeyPair;
 }
 
 /** A CA whose private key exists only in the memory of this process. */
@@ -64,7 +69,7 @@ function certify({ name, now, keys }: Signer, subject: string, publicKey: KeyObj
   return signCertificate({ issuer: name, subject, publicKey, extensions, ...validity }, keys.privateKey);
 }
 
-function newKeys({ algorithm, size }: KeySpec): KeyPairKeyObjectResult {
+function newKeys({ algorithm, size }: KeySpec): KeyPair {
   switch (algorithm) {
     case "RSA":
       return generateKeyPairSync("rsa", { modulusLength: size ?? 2048 });

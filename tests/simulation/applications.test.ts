@@ -1,5 +1,5 @@
 import "./world/quick";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { EngineKilled, Tally } from "./world";
 import { SHAPES } from "./world/application";
 import { CLIENT_CHANGES, ClientStory, clientSchedule } from "./world/client-story";

@@ -1,5 +1,5 @@
 import "./world/quick";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { givenSpec, Scenario, tlsSpec } from "./world";
 import { troubleOf } from "./world/client-promise";
 import { CA_A, CA_B } from "./world/client-story";

@@ -1,5 +1,5 @@
 import "./world/quick";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Cluster } from "../../engine/cluster";
 import { refuseUnhealthy } from "../../engine/restarts";
 import { killEverywhere, plainSpec, Scenario, tlsSpec } from "./world";

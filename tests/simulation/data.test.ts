@@ -1,5 +1,5 @@
 import "./world/quick";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Tally } from "./world";
 import { liveStory, story } from "./world/data/story";
 import { report, searchParameters } from "./world/search";

@@ -1,5 +1,5 @@
 import "./world/quick";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Cluster, Failure } from "../../engine";
 import { killEverywhere, plainSpec, Scenario } from "./world";
 import { FIRST_MISTAKES, MISTAKES } from "./world/mistakes";

@@ -1,5 +1,5 @@
 import "./world/quick";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { identity } from "../../components/providers/identity";
 import { Command } from "../../components/providers/session";
 import { recoveryClaimNames } from "../../config";

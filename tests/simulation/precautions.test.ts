@@ -1,5 +1,5 @@
 import "./world/quick";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as certificates from "../../engine/certificates/issued";
 import * as placeholders from "../../engine/certificates/placeholders";
 import * as serving from "../../engine/certificates/served";

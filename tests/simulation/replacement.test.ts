@@ -1,5 +1,5 @@
 import "./world/quick";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { killEverywhere, type ReplacementSchedule, replaceMember, replacementSchedule } from "./world";
 import { QUICK_STRIDE } from "./world/killed";
 import { searchParameters } from "./world/search";

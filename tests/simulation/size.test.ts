@@ -1,5 +1,5 @@
 import "./world/quick";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { givenSpec, killEverywhere, ownCaSpec, plainSpec, resize, Scenario, sizeSchedule, tlsSpec } from "./world";
 import { QUICK_STRIDE } from "./world/killed";
 import { durations } from "./world/schedule";

@@ -1,5 +1,5 @@
 import "./world/quick";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { givenSpec, killEverywhere, plainSpec, Scenario, SIZE_FAULTS, schedule, tlsSpec } from "./world";
 import { searchParameters } from "./world/search";
 

@@ -1,5 +1,5 @@
 import "./world/quick";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { EtcdSpec } from "../../config";
 import { durations, givenSpec, ownCaSpec, plainSpec, Scenario, tlsSpec } from "./world";
 import { Authority } from "./world/pki";

@@ -8,7 +8,7 @@ import { report } from "../progress.ts";
 
 const REQUIREMENTS = join(import.meta.dirname, "python.txt");
 const POM = join(import.meta.dirname, "pom.xml");
-const COPY_JARS = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies";
+const COPY_JARS = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies";
 
 /** Returns a folder with python-etcd3 in `python` and jetcd in `java`. The repository depends on the clients for Go and Node. */
 export async function fetchClientLibraries(): Promise<string> {

@@ -1,4 +1,4 @@
-import type { spawn as nodeSpawn, SpawnOptionsWithoutStdio } from "node:child_process";
+import type { SpawnOptionsWithoutStdio } from "node:child_process";
 import type { Authenticator } from "@kubernetes/client-node/dist/auth.js";
 
 /** The time allowed for a person to log in with a device code. */
@@ -16,7 +16,7 @@ const QUIET_MS = 1500;
  */
 export async function promptingPlugin(show: (line: string) => void): Promise<Authenticator> {
   // On Windows, Node itself cannot start a plugin that is a `.cmd` file.
-  const spawn = require("cross-spawn") as typeof nodeSpawn;
+  const { spawn } = await import("cross-spawn");
   const execFn = (command: string, args: string[] | undefined, options: SpawnOptionsWithoutStdio) => {
     const child = spawn(command, args ?? [], options);
     child.stdin.end();

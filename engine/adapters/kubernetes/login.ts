@@ -27,7 +27,7 @@ export interface Credentials extends TlsSettings {
 export class Login {
   /** Shows what a credential plugin asks the user to do. */
   prompt: (line: string) => void = () => {};
-  #plugin: Promise<Authenticator | undefined> | undefined;
+  #plugin: Promise<Authenticator> | undefined;
   #asking: Promise<Credentials> | undefined;
 
   constructor(
@@ -68,7 +68,7 @@ export class Login {
     const exec = user.exec && withRequest(user.exec, cluster);
     const asked: User = { name: "user", exec, authProvider: user["auth-provider"] };
     this.#plugin ??= pluginFor(asked, (line) => this.prompt(`${exec?.command ?? "login"}: ${line}`));
-    await (await this.#plugin)?.applyAuthentication(asked, credentials).catch((error: Error) => {
+    await (await this.#plugin).applyAuthentication(asked, credentials).catch((error: Error) => {
       // A JSON parse error quotes the output, which may contain a token.
       const said =
         error instanceof SyntaxError ? "its output is not JSON" : error.message.trim() || "it gave no reason";
@@ -85,20 +85,23 @@ export class Login {
   }
 }
 
+/** The credential plugins for the auth providers that Kubernetes 1.26 removed. */
+const SUCCESSORS: Record<string, string> = { azure: "kubelogin", gcp: "gke-gcloud-auth-plugin" };
+
 /** Imports each plugin from its own module, because the whole client library takes longer to load than everything else. */
-async function pluginFor(user: User, prompt: (line: string) => void): Promise<Authenticator | undefined> {
+async function pluginFor(user: User, prompt: (line: string) => void): Promise<Authenticator> {
   const loaders: (() => Promise<Authenticator>)[] = [
     () => promptingPlugin(prompt),
     async () => new (await import("@kubernetes/client-node/dist/file_auth.js")).FileAuth(),
-    async () => new (await import("@kubernetes/client-node/dist/azure_auth.js")).AzureAuth(),
-    async () => new (await import("@kubernetes/client-node/dist/gcp_auth.js")).GoogleCloudPlatformAuth(),
     async () => new (await import("@kubernetes/client-node/dist/oidc_auth.js")).OpenIDConnectAuth(),
   ];
   for (const load of loaders) {
     const plugin = await load();
     if (plugin.isAuthProvider(user)) return plugin;
   }
-  return undefined;
+  const name = String(user.authProvider?.name);
+  const plugin = SUCCESSORS[name] ?? "a credential plugin";
+  throw invalid(`the kubeconfig's auth-provider "${name}" is not supported: as for kubectl, use ${plugin} in "exec"`);
 }
 
 function pem(field: string, data: string | undefined, path: string | undefined): string | undefined {

@@ -179,8 +179,7 @@ interface Participant extends Member {
 }
 
 type WithdrawalStep =
-  | { kind: "move-leader"; member: Participant; successor: Participant }
-  | { kind: "remove"; member: Participant };
+  { kind: "move-leader"; member: Participant; successor: Participant } | { kind: "remove"; member: Participant };
 
 function oldVoters(members: Participant[]): Participant[] {
   return members.filter(({ ordinal, isLearner }) => ordinal === undefined && !isLearner);

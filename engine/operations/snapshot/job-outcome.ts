@@ -12,9 +12,7 @@ interface JobStatus {
 
 /** `lingers`: its work is done, but its pod may still run. */
 export type Outcome =
-  | { is: "running" }
-  | { is: "done"; at: string | undefined; lingers?: true }
-  | { is: "failed"; reason: string };
+  { is: "running" } | { is: "done"; at: string | undefined; lingers?: true } | { is: "failed"; reason: string };
 
 /** Evaluates a Job by its own containers only. A sidecar injected by a mesh may run forever, or fail. */
 export async function outcomeOf(cluster: KubeCluster, job: KubeObject): Promise<Outcome> {

@@ -1,4 +1,4 @@
-FROM node:24-slim
+FROM node:26-slim
 WORKDIR /orders
 COPY package.json main.ts failover.mts ./
 RUN npm install --omit=dev

@@ -99,7 +99,7 @@ export class Writer {
   async #hold(home: number): Promise<void> {
     let ID: string | undefined;
     let renewedAt = Date.now();
-    for (let attempt = 0; !this.#stopped || attempt > 0; ) {
+    for (let attempt = 0; !this.#stopped || attempt > 0;) {
       const address = this.addresses[(home + Math.floor(attempt / this.ways.length)) % this.addresses.length]!;
       const lease = await renew(address, this.ways[attempt % this.ways.length]!, ID).catch(() => undefined);
       if (lease ? !lease.TTL : Date.now() - renewedAt > LEASE_SECONDS * 1000) {

@@ -30,12 +30,12 @@ test("without TypeScript, Pulumi's own compiles the programs of the README and o
   expect(await run("node", "compile.js", "readme.ts", "index.ts")).toMatch(/^3\.8\./);
 });
 
-describe.each(["5.4", "5"])("with TypeScript %s, but neither ts-node nor @types/node", (version) => {
+describe.each(["5.4", "5", "6"])("with TypeScript %s, but neither ts-node nor @types/node", (version) => {
   beforeAll(() => install(`typescript@${version}`));
 
   test("Pulumi compiles the programs of earlier releases", async () => {
     expect(programs.length).toBeGreaterThanOrEqual(3);
-    expect(await run("node", "compile.js", ...programs.map(nameOf))).toMatch(/^5\./);
+    expect(await run("node", "compile.js", ...programs.map(nameOf))).toMatch(new RegExp(`^${version}\\.`));
   });
 });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { EtcdSpec } from "../../../config";
 import { kindOf, SHAPES, type Shape } from "./application";
 import type { Fault, FaultKind } from "./faults";

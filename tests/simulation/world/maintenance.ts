@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Scenario } from "./scenario";
 import type { Schedule } from "./schedule";
 import { sizeSchedule } from "./sizes";

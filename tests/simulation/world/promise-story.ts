@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { certificateOf, type EtcdSpec, type LeafAlias } from "../../../config";
 import { Refusal } from "../../../engine";
 import { type Application, kindOf, SHAPES, type Shape } from "./application";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type EtcdSpec, memberName } from "../../../config";
 import { Scenario } from "./scenario";
 import { schedule } from "./schedule";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Fault, type FaultKind, monthsOf } from "./faults";
 import type { Habits } from "./habits";
 import type { ownIssuerChanges } from "./own-issuer";
@@ -24,9 +24,7 @@ export type Versions = `etcd ${"3.5 to 3.6" | "3.6 to 3.7" | "3.7 to 3.6" | "3.6
 
 /** From one source of certificates to another. */
 export type Move =
-  | `issuer to ${"own-ca" | "secrets"}`
-  | `own-ca to ${"issuer" | "secrets"}`
-  | `secrets to ${"issuer" | "own-ca"}`;
+  `issuer to ${"own-ca" | "secrets"}` | `own-ca to ${"issuer" | "secrets"}` | `secrets to ${"issuer" | "own-ca"}`;
 
 /** Everything that chance decides in one run. */
 export interface Schedule {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Fault } from "./faults";
 import { live } from "./run";
 import type { Scenario } from "./scenario";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { EtcdSpec } from "../../../config";
 import type { FaultKind } from "./faults";
 import { Scenario } from "./scenario";

@@ -322,7 +322,7 @@ export class World {
     const { timeline, certManager } = this;
     timeline.advance(COME_TO_REST_MS);
     const end = this.now() + days * DAY_MS;
-    for (let due = 0; due < end; ) {
+    for (let due = 0; due < end;) {
       due = certManager.nextRenewal(Math.min(end, nextGivenRenewal(this)));
       this.skipTo(due);
       certManager.issuersTime = BEGINNING + Math.floor((due - BEGINNING) / HOUR_MS) * HOUR_MS;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { CA_A, CA_B } from "../manifests/pem";
 
 /** Valid stack configs, from minimal to unusual ones. */

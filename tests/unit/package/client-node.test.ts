@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 
 const ROOT = join(__dirname, "../../..");
 
@@ -19,7 +19,7 @@ function logIn(user: object, before = "", env: NodeJS.ProcessEnv = {}): { header
     const prompts = [];
     login.prompt = (line) => prompts.push(line);
     login.credentials().then(({ headers }) => console.log(JSON.stringify({ header: headers.Authorization, prompts })));`;
-  const options = { cwd: ROOT, env: { ...process.env, ...env }, encoding: "utf8" } as const;
+  const options = { cwd: ROOT, env: { ...process.env, ...env }, encoding: "utf8", stdio: "pipe" } as const;
   return JSON.parse(execFileSync(process.execPath, ["-e", script], options));
 }
 
@@ -29,15 +29,20 @@ function file(name: string, content: string): string {
   return join(folder, name);
 }
 
-const stored = { "access-token": "stored", expiry: "2999-01-01T00:00:00Z" };
 const jwt = `e30.${Buffer.from('{"exp":32503680000}').toString("base64url")}.e30`;
 
+test("the library still has the file and the class of the auth provider oidc", () => {
+  expect(logIn({ "auth-provider": { name: "oidc", config: { "id-token": jwt } } }).header).toBe(`Bearer ${jwt}`);
+});
+
 test.each([
-  ["azure", stored, "stored"],
-  ["gcp", stored, "stored"],
-  ["oidc", { "id-token": jwt }, jwt],
-])("the library still has the file and the class of the auth provider %s", (name, config, token) => {
-  expect(logIn({ "auth-provider": { name, config } }).header).toBe(`Bearer ${token}`);
+  ["azure", "kubelogin"],
+  ["gcp", "gke-gcloud-auth-plugin"],
+  ["openstack", "a credential plugin"],
+])("the auth provider %s, which kubectl lacks too, is an error that recommends %s", (name, plugin) => {
+  expect(() => logIn({ "auth-provider": { name, config: { "access-token": "stored" } } })).toThrow(
+    `auth-provider "${name}" is not supported: as for kubectl, use ${plugin} in "exec"`,
+  );
 });
 
 test("it still has those for a token in a file", () => {
@@ -59,6 +64,7 @@ test("on Windows, a credential plugin that is a .cmd file is started by the comm
   const comspec = file("cmd", `#!/bin/sh\nprintf '%s\\n' "$@" > "$0.args"\necho '{"status":{"token":"cmd"}}'\n`);
   const windows = 'Object.defineProperty(process, "platform", { value: "win32" })';
   const user = { exec: { command: "login", args: ["a&b"] } };
-  expect(logIn(user, windows, { PATH: folder, PATHEXT: ".exe;.cmd", comspec }).header).toBe("Bearer cmd");
+  const PATHEXT = [".exe", ".cmd"].join(delimiter);
+  expect(logIn(user, windows, { PATH: folder, PATHEXT, comspec }).header).toBe("Bearer cmd");
   expect(readFileSync(`${comspec}.args`, "utf8")).toMatch(/^\/c\n"".*login\.cmd" "a&b""$/m);
 });

@@ -6,9 +6,14 @@ const { dependencies, peerDependencies } = JSON.parse(readFileSync(join(ROOT, "p
 const code = globSync(join(ROOT, "dist/**/*.js")).map((file) => readFileSync(file, "utf8"));
 const imports = new Set(code.flatMap((text) => text.match(/(?<=\b(?:require|import)\(")(?!node:)[^."][^"]*/g) ?? []));
 
-test("the dependencies are the packages that the code loads", () => {
+// Yarn and `--legacy-peer-deps` install no peers.
+const x509 = JSON.parse(readFileSync(join(ROOT, "node_modules/@peculiar/asn1-x509/package.json"), "utf8"));
+
+test("the dependencies are the packages that the code loads, and the peers that it needs", () => {
   const packages = [...imports].map((path) => /^(@[^/]+\/)?[^/]+/.exec(path)![0]);
-  expect([...new Set(packages)].sort()).toEqual(Object.keys(dependencies).sort());
+  expect([...new Set([...packages, ...Object.keys(x509.peerDependencies)])].sort()).toEqual(
+    Object.keys(dependencies).sort(),
+  );
 });
 
 // docs/adr/0024-private-parts-of-libraries.md has the reasons.
@@ -19,7 +24,7 @@ test("only three dependencies are pinned, and the others have a range", () => {
 });
 
 test("the code reaches into no other files of libraries than these", () => {
-  const logins = ["azure", "exec", "file", "gcp", "oidc"].map((name) => `@kubernetes/client-node/dist/${name}_auth.js`);
+  const logins = ["exec", "file", "oidc"].map((name) => `@kubernetes/client-node/dist/${name}_auth.js`);
   const deep = [...imports].filter((path) => /^(@[^/]+\/)?[^/@]+\/./.test(path));
   expect(deep.sort()).toEqual([...logins, "protobufjs/minimal"]);
 });

@@ -120,7 +120,7 @@ export class NamespaceWatch {
   /** Retries, because the API server may be down for a while. */
   async #again(plural: string, begin: () => Promise<void>): Promise<void> {
     let last = "";
-    for (const end = Date.now() + 120_000; Date.now() < end && !this.#stopped; ) {
+    for (const end = Date.now() + 120_000; Date.now() < end && !this.#stopped;) {
       await sleep(200);
       try {
         return await begin();

@@ -111,7 +111,7 @@ export class Update {
   /** Provider processes of a killed CLI that have not ended by themselves within this time. */
   async survivors(withinMs: number): Promise<string[]> {
     const alive = () => this.#left.filter(({ command }) => PROVIDER.test(command)).filter(exists);
-    for (const end = Date.now() + withinMs; alive().length > 0 && Date.now() < end; ) await sleep(200);
+    for (const end = Date.now() + withinMs; alive().length > 0 && Date.now() < end;) await sleep(200);
     return alive().map(({ command }) => command);
   }
 

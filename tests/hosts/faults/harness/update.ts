@@ -64,7 +64,7 @@ export class HostUpdate {
   }
 
   async #latest(what: string, isMeant: (message: Message) => boolean): Promise<Message> {
-    for (const end = Date.now() + MOMENT_DEADLINE_MS; ; ) {
+    for (const end = Date.now() + MOMENT_DEADLINE_MS; ;) {
       const found = this.#messages().findLast(isMeant);
       if (found !== undefined) return found;
       if (this.#over || Date.now() > end) throw new Error(`the update did not reach ${what}:\n${this.#output}`);

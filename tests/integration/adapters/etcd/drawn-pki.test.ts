@@ -3,7 +3,7 @@ import { get } from "node:https";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { EtcdAdapter, nodeTls } from "../../../../engine/adapters/etcd";
 import { connectionProblems, type TrustChange } from "../../../../engine/certificates";
 import { chainFault, MAX_CA_NAMES_BYTES, orderedFor, union } from "../../../../engine/x509";

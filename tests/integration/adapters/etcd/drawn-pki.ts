@@ -6,7 +6,7 @@ import {
   sign,
   X509Certificate,
 } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { bits, boolean, explicit, integer, octets, oid, sequence, time, tlv } from "../../../simulation/world/der";
 import type { Leaf } from "../../../simulation/world/pki";
 

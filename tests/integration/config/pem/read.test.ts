@@ -1,5 +1,5 @@
 import { rootCertificates } from "node:tls";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type LeafFiles, orFault, PemError, readCas, readLeaf, samePem } from "../../../../config";
 import { chainFault } from "../../../../engine/x509";
 import { trustRevision } from "../../../../manifests";

@@ -44,7 +44,7 @@ test("a watch whose last event the API server has forgotten goes on from a new l
   const snapshot = async (_: string, kind: string) => (kind === "Pod" && left.shift()) || { version: "1", items: [] };
   const watch = new NamespaceWatch({ config, snapshot } as unknown as Kube, "data");
   await watch.start();
-  for (const end = Date.now() + 5000; Date.now() < end && watch.pods.length < 4; )
+  for (const end = Date.now() + 5000; Date.now() < end && watch.pods.length < 4;)
     await new Promise((resolve) => setTimeout(resolve, 20));
   watch.stop();
   expect(watch.gap).toBeUndefined();

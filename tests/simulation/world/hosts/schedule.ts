@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { durations } from "../schedule";
 import type { HostFault, HostFaultKind } from "./faults";
 import { BACKED_UP, recoverOnHosts, restoreOnHosts } from "./restoring";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { report, searchParameters } from "../search";
 import { Tally } from "../tally";
 import { type HostSchedule, hostSchedule, liveOnHosts } from "./schedule";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { placed, textWidth } from "../../../../commands/timeline/labels";
 import { modelOf } from "../../../../commands/timeline/model";
 import { page } from "../../../../commands/timeline/page";

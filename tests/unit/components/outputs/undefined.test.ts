@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Testing } from "cdk8s";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { EtcdCluster, EtcdHosts, EtcdIssuer, hostSans } from "../../../../components";
 import { ClusterArgs } from "../../../../components/arguments/cluster-args";
 import { refuse } from "../../../../components/arguments/secrets";

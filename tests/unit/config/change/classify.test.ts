@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { classify } from "../../../../config";
 import { CA_B } from "../../manifests/pem";
 import { rawConfig } from "../arbitraries";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { diffSpecs, type EtcdSpec } from "../../../../config";
 import { rawConfig } from "../arbitraries";
 import { certificate, issuerRef, spec } from "../between";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { hoursOf, memberHost, ownCertificates, parseSpec } from "../../../../config";
 import { rawConfig } from "../arbitraries";
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { finalStage, hostFlags } from "../../../../manifests";
 import { TestAuthority } from "../../../integration/adapters/etcd/tls-material";
 import { ADDRESSES, installed, preview, type Setup, usualFlags } from "./installed";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ConfigError, classify, type EtcdSpec, parseSpec } from "../../../../config";
 import { previewRollout } from "../../../../engine";
 import { checkReplacement, FIXED_FIELDS } from "../../../../engine/checks/replacement";

@@ -122,7 +122,7 @@ export class Clients {
   }
 
   #run(name: ClientName, inPod: string[]): BackgroundCommand {
-    const compilerOptions = JSON.stringify({ module: "commonjs", moduleResolution: "node10" });
+    const compilerOptions = JSON.stringify({ module: "commonjs", moduleResolution: "bundler" });
     // ts-node cannot require the guide's ES module, but Node can.
     const tsNode = { TS_NODE_COMPILER_OPTIONS: compilerOptions, TS_NODE_IGNORE: "node_modules/,[.]mts$" };
     const env = { ...this.#scenario.environment.variables, ...tsNode };

@@ -4,7 +4,7 @@ import { EngineKilled, Tally } from "./world";
 import { SHAPES } from "./world/application";
 import { CLIENT_CHANGES, ClientStory, clientSchedule } from "./world/client-story";
 import { refresh } from "./world/program";
-import { report, searchParameters } from "./world/search";
+import { outcomeOf, report } from "./world/search";
 
 const NEW_CA = "another issuer";
 const begin = (change = NEW_CA): Promise<ClientStory> => ClientStory.begin({ change, shapes: ["Deployment"] });
@@ -163,12 +163,12 @@ test("an application that recovers after the update has given up on it needs no 
 
 test("a declared application can always connect, under faults", async () => {
   const tally = new Tally("applications");
-  const property = fc.asyncProperty(clientSchedule, async (drawn) => {
+  const property = fc.property(clientSchedule, async (drawn) => {
     const story = await (await ClientStory.begin(drawn)).live();
     tally.add(story);
     story.verify();
   });
-  const details = await fc.check(property, searchParameters(40));
+  const details = await outcomeOf(property, 40);
   tally.write();
   if (details.failed) throw new Error(report("applications", details, [JSON.stringify(details.counterexample?.[0])]));
 }, 3_600_000);

@@ -7,7 +7,7 @@ import { GitOpsStory } from "./world/gitops";
 import { garbage } from "./world/owners";
 import { preview } from "./world/program";
 import { PromiseStory, promiseSchedule } from "./world/promise-story";
-import { report, searchParameters } from "./world/search";
+import { outcomeOf, report } from "./world/search";
 
 async function live(schedule) {
   const story = new PromiseStory(schedule);
@@ -94,7 +94,7 @@ test("the members' Secrets outlive their Certificates, and go with the cluster",
 });
 
 test("an application works unless the preview warns of it, and also after each remedy", async () => {
-  const details = await fc.check(fc.asyncProperty(promiseSchedule, live), searchParameters(750));
+  const details = await outcomeOf(fc.property(promiseSchedule, live), 750);
   if (details.failed)
     throw new Error(report("client-promises", details, [JSON.stringify(details.counterexample?.[0])]));
 }, 3_600_000);

@@ -293,7 +293,7 @@ const drawn = fc.record({
 });
 
 test("the corrected config brings the cluster back in one update, with all its data", async () => {
-  const property = fc.asyncProperty(drawn, async (story) => {
+  const property = fc.property(drawn, async (story) => {
     const { replicas, when, ordinals, durations } = story;
     const [from, to] = CHANGES[story.change].map((keys) => (more) => plainSpec(replicas, { ...keys, ...more }));
     const mistake = MISTAKES[story.mistake];

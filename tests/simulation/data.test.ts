@@ -2,15 +2,15 @@ import "./world/quick";
 import * as fc from "fast-check";
 import { Tally } from "./world";
 import { liveStory, story } from "./world/data/story";
-import { report, searchParameters } from "./world/search";
+import { outcomeOf, report } from "./world/search";
 
 test("whatever people ask for and whatever breaks, no update destroys data, and the messages lead out", async () => {
   const tally = new Tally("data");
-  const property = fc.asyncProperty(story, async (drawn) => {
+  const property = fc.property(story, async (drawn) => {
     const { scenario } = await liveStory(drawn);
     tally.add(scenario);
   });
-  const details = await fc.check(property, searchParameters(120));
+  const details = await outcomeOf(property, 120);
   tally.write();
   if (details.failed) throw new Error(report("data", details, [JSON.stringify(details.counterexample?.[0])]));
 }, 3_600_000);

@@ -222,7 +222,7 @@ test("a cluster that has never formed takes any correction in one update", async
     minLength: 1,
     maxLength: 2,
   });
-  const property = fc.asyncProperty(mistakes, choice, choice, async (names, first, last) => {
+  const property = fc.property(mistakes, choice, choice, async (names, first, last) => {
     const specOf = ({ replicas, tls, version }, name?) => {
       const image = name === "image" && { image: `example.org/typo:v${version}` };
       return config({ version, ...tls, ...ALL[name], ...image }, replicas);

@@ -94,7 +94,7 @@ test("a restore is declined if somebody else's claim has the name that its test 
 test("no first install deletes what others have left, and the printed commands lead to a cluster", async () => {
   const left = fc.array(fc.constantFrom(...ORIGINS, undefined), { minLength: 3, maxLength: 3 });
   const mistakes = fc.array(fc.constantFrom("domain", ...Object.keys(ALL)), { minLength: 1, maxLength: 2 });
-  const property = fc.asyncProperty(left, mistakes, async (found, names) => {
+  const property = fc.property(left, mistakes, async (found, names) => {
     const scenario = beside(found);
     const { world, invariants } = scenario;
     // A majority may form on claims that need no StorageClass. It is a cluster like any other, even before its first write.

@@ -15,7 +15,7 @@ test.each([1, 2, 3, 5])("%i members: each is defragmented once, the leader last"
     expect(evictions).toEqual([]);
     expect(scenario.updates).toBe(1);
   };
-  await fc.assert(fc.asyncProperty(fc.boolean(), durations, once), { numRuns });
+  await fc.assert(fc.property(fc.boolean(), durations, once), { numRuns });
 });
 
 describe("killed at every step", () => {
@@ -44,6 +44,6 @@ describe("killed at every step", () => {
 });
 
 test("whatever goes wrong, every member is defragmented, and no other one is away meanwhile", async () => {
-  const property = fc.asyncProperty(maintenanceSchedule, async (drawn) => (await maintain(drawn)).verify());
+  const property = fc.property(maintenanceSchedule, async (drawn) => (await maintain(drawn)).verify());
   await fc.assert(property, searchParameters(100));
 }, 3_600_000);

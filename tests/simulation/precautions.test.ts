@@ -53,7 +53,7 @@ jest.mock("../../engine/x509/trust", () => ({
 describe("the engine with one of its precautions taken out", () => {
   afterEach(() => jest.restoreAllMocks());
 
-  const drawn = (changes: Change[]) => fc.sample(schedule(changes), { numRuns: 60, seed: 1 });
+  const drawn = async (changes: Change[]) => await fc.sample(schedule(changes), { numRuns: 60, seed: 1 });
 
   /** Killed after its first change, its second, and so on; then every pod is replaced. */
   const replaced = (change: Change) =>
@@ -86,9 +86,9 @@ describe("the engine with one of its precautions taken out", () => {
   }
 
   /** What breaks in these schedules, up to the first that breaks `promise`. */
-  async function broken(schedules: Schedule[], promise?: RegExp): Promise<string> {
+  async function broken(schedules: Schedule[] | Promise<Schedule[]>, promise?: RegExp): Promise<string> {
     const lines: string[] = [];
-    for (const one of schedules) {
+    for (const one of await schedules) {
       lines.push(...(await live(one)).invariants.broken);
       if (promise?.test(lines.join())) break;
     }
@@ -97,7 +97,7 @@ describe("the engine with one of its precautions taken out", () => {
 
   const skipDials = () => jest.spyOn(dials, "unableToDial").mockResolvedValue([]);
 
-  test.each<[string, () => unknown, Schedule[], RegExp]>([
+  test.each<[string, () => unknown, Schedule[] | Promise<Schedule[]>, RegExp]>([
     [
       "no bridge between plain and TLS",
       () => jest.spyOn(stages, "stagesBetween").mockImplementation((_, target) => [target]),

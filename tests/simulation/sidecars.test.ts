@@ -74,9 +74,7 @@ test("whenever sidecars begin to crash, one member is down at most, and no leade
     durations: fc.array(fc.nat(100), { maxLength: 5 }),
     budget: fc.boolean(),
   });
-  const property = fc.asyncProperty(story, (drawn) =>
-    crashLate({ ...drawn, count: Math.min(drawn.count, drawn.replicas) }),
-  );
+  const property = fc.property(story, (drawn) => crashLate({ ...drawn, count: Math.min(drawn.count, drawn.replicas) }));
   await fc.assert(property, searchParameters(60));
 }, 3_600_000);
 

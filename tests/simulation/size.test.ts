@@ -32,7 +32,7 @@ describe("the number of members is changed, and nothing interferes", () => {
       const again = await scenario.once(specOf(1));
       expect([...again.planned, ...again.recorded]).toEqual([]);
     };
-    await fc.assert(fc.asyncProperty(durations, walkThrough), { numRuns });
+    await fc.assert(fc.property(durations, walkThrough), { numRuns });
   });
 });
 
@@ -60,7 +60,7 @@ describe("killed at every step", () => {
 });
 
 test("whatever goes wrong, the cluster gets the members that were asked for, and loses no write", async () => {
-  const property = fc.asyncProperty(sizeSchedule, async (drawn) => (await resize(drawn)).verify());
+  const property = fc.property(sizeSchedule, async (drawn) => (await resize(drawn)).verify());
   await fc.assert(property, searchParameters(100));
 }, 3_600_000);
 

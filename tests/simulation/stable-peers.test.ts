@@ -206,7 +206,7 @@ test("a member gets its name back in time if an interrupted scale-in is reverted
 test("whatever goes wrong, the members end under the right URLs", async () => {
   const changes = [...SWITCHES, ...TLS_CHANGES, ...OTHERS];
   const drawn = fc.record({ name: fc.constantFrom(...changes.map(([name]) => name)), chance: schedule(["template"]) });
-  const property = fc.asyncProperty(drawn, async ({ name, chance: { faults, durations, revert, wavering } }) => {
+  const property = fc.property(drawn, async ({ name, chance: { faults, durations, revert, wavering } }) => {
     const [, from, to] = changes.find(([each]) => each === name);
     const scenario = new Scenario(from, { durations });
     await scenario.until(from);

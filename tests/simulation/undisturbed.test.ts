@@ -78,7 +78,7 @@ describe.each([1, 2, 3, 5])("%i members, and nothing interferes", (replicas) => 
     ],
   ])("%s: what is done is what the preview said", async (_, specs) => {
     await fc.assert(
-      fc.asyncProperty(durations, (shares) => walkThrough(specs, shares)),
+      fc.property(durations, (shares) => walkThrough(specs, shares)),
       { numRuns },
     );
   });

@@ -18,10 +18,10 @@ const SCHEDULES = 200;
  */
 export async function search(file: string, changes: Change[], elsewhere = false, schedules = SCHEDULES): Promise<void> {
   const tally = new Tally(file);
-  const property = fc.asyncProperty(schedule(changes, elsewhere), async (drawn) => {
+  const property = fc.property(schedule(changes, elsewhere), async (drawn) => {
     await liveThrough(drawn, tally);
   });
-  const details = await fc.check(property, searchParameters(schedules));
+  const details = await outcomeOf(property, schedules);
   tally.write();
   if (!details.failed) return;
   const { counterexample } = details;
@@ -37,7 +37,7 @@ export async function searchVolumes(
 ): Promise<void> {
   const contested = fc.array(fc.boolean(), { maxLength: 3 });
   const drawn = fc.record({ to: fc.constantFrom(3, 5), schedule: schedule(["template"]), contested });
-  const property = fc.asyncProperty(drawn, async ({ to, schedule: { faults, revert = false }, contested }) => {
+  const property = fc.property(drawn, async ({ to, schedule: { faults, revert = false }, contested }) => {
     const kinds = faults.filter(({ kind }) => SIZE_FAULTS.includes(kind));
     (await live(to, kinds, revert, contested)).verify();
   });
@@ -59,6 +59,17 @@ export function searchParameters<Drawn>(schedules = SCHEDULES): fc.Parameters<[D
     numRuns: Number(ROLLOUT_SCHEDULES),
     ...(ROLLOUT_PATH !== undefined && { path: ROLLOUT_PATH }),
   };
+}
+
+/** Searches, and returns a failure instead of throwing it. */
+export async function outcomeOf<Drawn>(
+  property: fc.Property<[Drawn]>,
+  schedules: number,
+): Promise<fc.RunDetails<[Drawn]>> {
+  const { promise, resolve } = Promise.withResolvers<fc.RunDetails<[Drawn]>>();
+  const plugins = [() => ({ onAllRunsComplete: resolve })];
+  await fc.assert(property, { ...searchParameters<Drawn>(schedules), noDefaultPlugins: true, plugins });
+  return promise;
 }
 
 /** What was broken, by which shrunken schedule, and the line that does it again. */

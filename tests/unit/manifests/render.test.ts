@@ -234,8 +234,8 @@ describe("annotations of the workload", () => {
     expect(renderWorkload(spec, { stage: PLAIN }).metadata.annotations).not.toHaveProperty(TLS_SETTINGS);
   });
 
-  test("the recorded TLS settings render the same pods again, for every config", () => {
-    fc.assert(
+  test("the recorded TLS settings render the same pods again, for every config", async () => {
+    await fc.assert(
       fc.property(withTls, (etcd) => {
         const workload = renderWorkload(etcd, { stage: BRIDGE });
         const tls: MemberTls = JSON.parse(workload.metadata.annotations?.[TLS_SETTINGS] ?? "");
@@ -269,24 +269,24 @@ const planeStage = fc.constantFrom<PlaneStage>("plain", "bridge", "tls");
 const withTls = fc.tuple(rawConfig, tls).map(([raw, section]) => parseSpec({ ...raw, tls: section }).spec);
 
 describe("on every stage of every accepted config", () => {
-  const everyStage = (
+  const everyStage = async (
     check: (workload: KubeObject, etcd: EtcdSpec, stage: { peer: PlaneStage; client: PlaneStage }) => void,
   ) =>
-    fc.assert(
+    await fc.assert(
       fc.property(withTls, planeStage, planeStage, (etcd, peer, client) =>
         check(renderWorkload(etcd, { stage: { peer, client } }), etcd, { peer, client }),
       ),
     );
 
-  test("no flag appears twice", () => {
-    everyStage((workload) => {
+  test("no flag appears twice", async () => {
+    await everyStage((workload) => {
       const names = (container(workload).args as string[]).map((arg) => arg.split("=")[0]);
       expect(names.length).toBe(new Set(names).size);
     });
   });
 
-  test("flags name only mounted files, and every mount has a volume and is used", () => {
-    everyStage((workload, etcd) => {
+  test("flags name only mounted files, and every mount has a volume and is used", async () => {
+    await everyStage((workload, etcd) => {
       const { args, volumeMounts } = container(workload);
       const files = (args as string[]).map((arg) => arg.slice(arg.indexOf("=") + 1)).filter((v) => v.startsWith("/"));
       const volumes = [
@@ -300,8 +300,8 @@ describe("on every stage of every accepted config", () => {
     });
   });
 
-  test("members listen on and advertise URLs with the scheme of the stage", () => {
-    everyStage((workload, etcd, { peer, client }) => {
+  test("members listen on and advertise URLs with the scheme of the stage", async () => {
+    await everyStage((workload, etcd, { peer, client }) => {
       const flag = (name: string) => container(workload).args.find((arg: string) => arg.startsWith(`--${name}=`));
       const scheme = peer === "tls" ? "https" : "http";
       expect(flag("listen-peer-urls")).toBe(`--listen-peer-urls=${scheme}://0.0.0.0:2380`);
@@ -321,8 +321,8 @@ describe("on every stage of every accepted config", () => {
     });
   });
 
-  test("objects are plain JSON, and the same every time", () => {
-    everyStage((workload, etcd, stage) => {
+  test("objects are plain JSON, and the same every time", async () => {
+    await everyStage((workload, etcd, stage) => {
       expect(JSON.parse(JSON.stringify(workload))).toStrictEqual(workload);
       expect(JSON.stringify(renderWorkload(etcd, { stage }))).toBe(JSON.stringify(workload));
     });
@@ -341,8 +341,8 @@ const changedKey = fc.constantFrom(
   "rollout",
 );
 
-test("the pod template changes exactly if classify says so", () => {
-  fc.assert(
+test("the pod template changes exactly if classify says so", async () => {
+  await fc.assert(
     fc.property(rawConfig, rawConfig, changedKey, (left, other, key) => {
       const right = { ...left, [key]: other[key] };
       const same = {
@@ -360,7 +360,7 @@ test("the pod template changes exactly if classify says so", () => {
   );
 });
 
-test("TLS settings change the pod template exactly if classify says so", () => {
+test("TLS settings change the pod template exactly if classify says so", async () => {
   const settings = ({ client, minVersion, cipherSuites, restartPolicy }: Json) => ({
     issuerRef: { name: "ca" },
     client,
@@ -368,7 +368,7 @@ test("TLS settings change the pod template exactly if classify says so", () => {
     cipherSuites,
     restartPolicy,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(tls, tls, (left, right) => {
       const [old, next] = [parseSpec({ tls: settings(left) }).spec, parseSpec({ tls: settings(right) }).spec];
       const rendered = (etcd: EtcdSpec) => hash(renderWorkload(etcd, { stage: finalStage(etcd) }));

@@ -18,7 +18,7 @@ const specOf = (more: object, host: object = {}) =>
 const unitOf = (spec) => Object.values(renderInstalled(spec, undefined).spec.template.units)[0];
 const texts = fc.string({ unit: fc.constantFrom(..."\n\r\t\\\"'$%#; nx=`ü".split("")), minLength: 1 });
 
-test("a value stays one value of the unit", () => {
+test("a value stays one value of the unit", async () => {
   const lines = unitOf(
     specOf({ extraEnv: [{ name: "NOTE", value: "x" }], extraArgs: { "client-crl-file": "x" } }),
   ).split(/[\r\n]/).length;
@@ -27,7 +27,7 @@ test("a value stays one value of the unit", () => {
     expect(unit.split(/[\r\n]/)).toHaveLength(lines);
     expect([environmentOf(unit)[0], flagsIn(unit)["client-crl-file"]]).toEqual([`NOTE=${value}`, value]);
   });
-  fc.assert(property, { seed: 7, numRuns: 60 });
+  await fc.assert(property, { seed: 7, numRuns: 60 });
 });
 
 test("a NUL character is refused", () => {

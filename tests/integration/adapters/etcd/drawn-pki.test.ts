@@ -75,9 +75,9 @@ describeWithEtcd("the checks of certificates", () => {
   });
 
   test(`agree with real handshakes, for changes between drawn PKIs (ROLLOUT_SEED=${fc.readConfigureGlobal().seed})`, async () => {
-    const drawn = fc.sample(fc.record({ old: pkiShapes, next: pkiShapes, keepsSubjects: fc.boolean() }), {
+    const drawn = await fc.sample(fc.record({ old: pkiShapes, next: pkiShapes, keepsSubjects: fc.boolean() }), {
       numRuns: 50,
-      unbiased: true,
+      plugins: [fc.unbiased()],
     });
     const changes = drawn.map((shape, n) => ({
       shape: JSON.stringify(shape),
@@ -121,7 +121,7 @@ describeWithEtcd("the checks of certificates", () => {
       pathLength: undefined,
     } as const;
     const shape = {
-      ...fc.sample(pkiShapes, 1)[0]!,
+      ...(await fc.sample(pkiShapes, { numRuns: 1 }))[0]!,
       twin: undefined,
       cas: [{ ...usual, ...ofCa }],
       leaf: { ...usual, ...ofLeaf },

@@ -19,10 +19,10 @@ test.each(FORMS)("files are read with %s", (_, save) => {
   expect(readCas(save(clean.certificate))).toBe(clean.certificate);
 });
 
-test("one file with key, chain and duplicates is read in any order, after any edits, in any encoding", () => {
+test("one file with key, chain and duplicates is read in any order, after any edits, in any encoding", async () => {
   const blocks = fc.shuffledSubarray([key, ...chain, ...chain], { minLength: 7 });
   const [edits, encodings] = [fc.subarray(Object.keys(EDITS)), fc.constantFrom(...Object.keys(ENCODINGS))];
-  fc.assert(
+  await fc.assert(
     fc.property(blocks, edits, encodings, (shuffled, names, encoding) => {
       const file = ENCODINGS[encoding]!(names.reduce((text, name) => EDITS[name]!(text), shuffled.join("")));
       expect(readLeaf({ certificate: file, key: file })).toEqual(clean);

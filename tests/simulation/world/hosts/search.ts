@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { report, searchParameters } from "../search";
+import { outcomeOf, report } from "../search";
 import { Tally } from "../tally";
 import { type HostSchedule, hostSchedule, liveOnHosts } from "./schedule";
 
@@ -9,8 +9,8 @@ const SCHEDULES = 150;
 /** As `search` for Kubernetes, with the same variables. */
 export async function searchOnHosts(): Promise<void> {
   const tally = new Tally("hosts");
-  const property = fc.asyncProperty(hostSchedule, (drawn) => liveThroughOnHosts(drawn, tally));
-  const details = await fc.check(property, searchParameters<HostSchedule>(SCHEDULES));
+  const property = fc.property(hostSchedule, (drawn) => liveThroughOnHosts(drawn, tally));
+  const details = await outcomeOf(property, SCHEDULES);
   tally.write();
   if (!details.failed) return;
   const schedule = ["the schedule, for tests/simulation/hosts.test.ts:", JSON.stringify(details.counterexample?.[0])];

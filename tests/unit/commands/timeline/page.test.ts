@@ -33,9 +33,9 @@ test("an operation without restarts says so", () => {
   expect(html).not.toMatch(/NaN|undefined|Infinity/);
 });
 
-test("labels do not overlap, and stay within the picture", () => {
+test("labels do not overlap, and stay within the picture", async () => {
   const label = fc.record({ text: fc.string({ maxLength: 60 }), x: fc.integer({ min: 100, max: 1100 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(label), (labels) => {
       const shown = placed(labels, 100, 1100).map(({ text, x }) => ({ from: x, to: x + textWidth(text) }));
       for (const { from, to } of shown) expect(from >= 100 && to <= 1100.1).toBe(true);

@@ -63,14 +63,14 @@ describe("undefined is the same as an absent key", () => {
     }
   });
 
-  test("in the cdk8s construct", () => {
+  test("in the cdk8s construct", async () => {
     const synthesized = (props) =>
       outcome(() => new Construct(Testing.chart(), "etcd", props).objects.map((object) => object.toJson()));
     const own = [["ca"], ["new"], ["validate"]];
     const property = fc.property(withHoles(CLUSTERS, CLUSTER), ({ args, holes }) => {
       expect(synthesized(filled(args, [...holes, ...own], undefined))).toStrictEqual(synthesized(args));
     });
-    fc.assert(property, runs(20));
+    await fc.assert(property, runs(20));
   });
 
   test("in hostSans", () => {
@@ -124,7 +124,7 @@ describe.each([
     ["an Output of undefined", true, false],
     ["an Output of undefined, while a preview does not know another argument", true, true],
   ])("if absent keys are %s", async (__, isOutput, isPreview) => {
-    const property = fc.asyncProperty(withHoles(samples, schema), async ({ args, holes }) => {
+    const property = fc.property(withHoles(samples, schema), async ({ args, holes }) => {
       const paths = holes.filter((path) => !isOutput || !(decides(keyPath(path)) || NEEDED.test(keyPath(path))));
       const beside = (given) => (unknown) => ({ ...given(), ...(isPreview && { [late]: unknown }) });
       const absent = await declared(

@@ -202,8 +202,8 @@ describe("operation", () => {
     expect(classify(undefined, spec({ tls: { issuerRef, rotate: "1" } })).kind).toBe("create");
   });
 
-  test("the same config is never a change", () => {
-    fc.assert(
+  test("the same config is never a change", async () => {
+    await fc.assert(
       fc.property(rawConfig, (raw) => {
         expect(classify(spec(raw), spec(structuredClone(raw)))).toMatchObject({
           kind: "none",

@@ -57,8 +57,8 @@ describe("diff", () => {
     expect(diffSpecs(older as EtcdSpec, spec({}))).toEqual([{ path: "extraArgs", old: undefined, new: extraArgs }]);
   });
 
-  test("is empty if and only if the specs are equal", () => {
-    fc.assert(
+  test("is empty if and only if the specs are equal", async () => {
+    await fc.assert(
       fc.property(rawConfig, rawConfig, fc.boolean(), (left, right, mix) => {
         const [old, next] = [spec(left), spec(mix ? { ...left, tls: right.tls } : right)];
         expect(diffSpecs(old, next).length === 0).toBe(JSON.stringify(sorted(old)) === JSON.stringify(sorted(next)));

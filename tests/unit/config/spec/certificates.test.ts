@@ -10,8 +10,8 @@ describe("certificates for every valid config", () => {
     return { spec, all: spec.tls?.certificates ?? [] };
   };
 
-  test("contain the name of every member, without duplicates", () => {
-    fc.assert(
+  test("contain the name of every member, without duplicates", async () => {
+    await fc.assert(
       fc.property(rawConfig, (raw) => {
         const { spec, all } = certificates(raw);
         for (const { alias, dnsNames, ipAddresses, uris, emailAddresses } of all) {
@@ -26,8 +26,8 @@ describe("certificates for every valid config", () => {
     );
   });
 
-  test("have a common name of at most 64 bytes, the usages that etcd needs, and separate Secrets", () => {
-    fc.assert(
+  test("have a common name of at most 64 bytes, the usages that etcd needs, and separate Secrets", async () => {
+    await fc.assert(
       fc.property(rawConfig, (raw) => {
         const { spec, all } = certificates(raw);
         const made = ownCertificates(spec.tls);
@@ -42,8 +42,8 @@ describe("certificates for every valid config", () => {
     );
   });
 
-  test("have an issuer only with cert-manager, and never outlive the cluster's own CA", () => {
-    fc.assert(
+  test("have an issuer only with cert-manager, and never outlive the cluster's own CA", async () => {
+    await fc.assert(
       fc.property(rawConfig, (raw) => {
         const { spec, all } = certificates(raw);
         const hours = (duration: string | undefined) => hoursOf(duration ?? "0h");
@@ -69,8 +69,8 @@ describe("certificates for every valid config", () => {
     for (const { commonName } of all) expect(commonName.length).toBeLessThanOrEqual(64);
   });
 
-  test("are plain JSON", () => {
-    fc.assert(
+  test("are plain JSON", async () => {
+    await fc.assert(
       fc.property(rawConfig, (raw) => {
         const { spec } = parseSpec(raw);
         expect(JSON.parse(JSON.stringify(spec))).toStrictEqual(spec);

@@ -276,7 +276,7 @@ describe("the CAs", () => {
   });
 });
 
-test("after one block, any members are refused without another, or keep their flags and their addresses", () => {
+test("after one block, any members are refused without another, or keep their flags and their addresses", async () => {
   const urls = (scheme: string, port: number) =>
     fc
       .uniqueArray(fc.constantFrom("IP", "10.1.0.N", "127.0.0.1"), { minLength: 1 })
@@ -324,6 +324,6 @@ test("after one block, any members are refused without another, or keep their fl
         expect([flag, outside(after[flag])]).toEqual([flag, outside(before[flag])]);
     }
   });
-  fc.assert(property, { seed: 20_270, numRuns: 150 });
+  await fc.assert(property, { seed: 20_270, numRuns: 150 });
   expect(adopted).toBeGreaterThan(50);
 });

@@ -23,9 +23,9 @@ const KEYS = [
   ...["settings", "tls", "rollout"],
 ];
 
-test("every change of the config that would replace the workload is refused", () => {
+test("every change of the config that would replace the workload is refused", async () => {
   let accepted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(rawConfig, rawConfig, fc.constantFrom(...KEYS), (raw, other, changed) => {
       const [old, next] = [parseSpec(raw).spec, parseSpec({ ...raw, [changed]: other[changed] }).spec];
       try {

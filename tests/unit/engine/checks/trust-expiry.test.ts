@@ -74,7 +74,7 @@ function livedThrough(term: LeafTerm, hours: number): number | undefined {
   return undefined;
 }
 
-test("the result equals a simulation of a cluster without updates, for random certificates", () => {
+test("the result equals a simulation of a cluster without updates, for random certificates", async () => {
   const hour = fc.integer({ min: 1, max: 500 });
   const renewal = fc.record({ at: hour.map((h) => NOW + h * HOUR), rekeys: fc.boolean() });
   const issuer = fc
@@ -100,7 +100,7 @@ test("the result equals a simulation of a cluster without updates, for random ce
         ...(!attended && { renewal: { at: renewedAt, everyMs: every * HOUR, by } }),
       };
     });
-  fc.assert(
+  await fc.assert(
     fc.property(terms, (term) => {
       expect(holdsUntil([term])?.at).toBe(livedThrough(term, 2000));
     }),

@@ -5,7 +5,7 @@ import { Etcd3, isRecoverableError } from "etcd3";
 import { failover } from "../application/node/failover.mts";
 
 export function connect(url, folder) {
-  const read = (name) => readFileSync(`${folder}/${name}`);
+  const [ca, cert, key] = ["ca.crt", "tls.crt", "tls.key"].map((name) => readFileSync(`${folder}/${name}`));
   const backoff = new ConstantBackoff(250);
   const usual = retry(handleWhen(isRecoverableError), { maxAttempts: 3 });
   // A call that is rejected with "no leader" had no effect, so it is safe to retry.
@@ -15,9 +15,9 @@ export function connect(url, folder) {
   );
   return new Etcd3({
     hosts: url,
-    credentials: { rootCertificate: read("ca.crt"), certChain: read("tls.crt"), privateKey: read("tls.key") },
+    credentials: { rootCertificate: ca, certChain: cert, privateKey: key },
     // The circuit breaker would block the Service, which is the only host, for five seconds after three errors.
     faultHandling: { host: () => noop, global: wrap(usual, leaderless), watchBackoff: backoff.next() },
-    grpcOptions: failover(),
+    grpcOptions: failover({ ca, cert, key }),
   });
 }

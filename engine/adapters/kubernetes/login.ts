@@ -5,7 +5,7 @@ import type { Authenticator } from "@kubernetes/client-node/dist/auth.js";
 import { KubeError } from "./error";
 import { type ExecPlugin, invalid, type KubeCluster, type KubeUser } from "./kubeconfig-file";
 import { LOGIN_MINUTES, promptingPlugin } from "./login-plugin";
-import { checkIdentity } from "./server-identity";
+import { checkIdentity, expectedName } from "./server-identity";
 
 export interface TlsSettings {
   ca?: string | undefined;
@@ -59,8 +59,8 @@ export class Login {
       allowPartialTrustChain: true,
       cert: pem("client-certificate", user["client-certificate-data"], user["client-certificate"]),
       key: pem("client-key", user["client-key-data"], user["client-key"]),
-      ...(cluster["tls-server-name"] && { servername: cluster["tls-server-name"] }),
       ...(cluster.server.includes("://[") && { checkServerIdentity: checkIdentity }),
+      ...expectedName(cluster["tls-server-name"]),
       ...(cluster["insecure-skip-tls-verify"] === true && { rejectUnauthorized: false }),
       headers: { ...impersonation(user), ...(authorization && { Authorization: authorization }) },
     };

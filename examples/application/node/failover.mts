@@ -1,5 +1,14 @@
 /** Lets etcd3 leave a member that is cut off from its peers, or whose node is down. */
-import { Channel, type ChannelCredentials, type ClientOptions, connectivityState, status } from "@grpc/grpc-js";
+import { isIP } from "node:net";
+import { checkServerIdentity, createSecureContext, type SecureContextOptions } from "node:tls";
+import {
+  Channel,
+  ChannelCredentials,
+  type ChannelOptions,
+  type ClientOptions,
+  connectivityState,
+  status,
+} from "@grpc/grpc-js";
 
 /** A Service also leads to a dead node until Kubernetes notices that, and gRPC would wait there for minutes. */
 const CONNECT_MS = 2000;
@@ -49,13 +58,31 @@ class SharedChannel {
   }
 }
 
-/** The `grpcOptions` of one Etcd3. `credentials` take the place of those in its own options. */
-export function failover(credentials?: ChannelCredentials): ClientOptions {
+/**
+ * Opens channels with these files. With etcd3's own option `credentials`, ca.crt would need a root, and the host could not be
+ * an IP address. Here an intermediate CA is enough, as it is for etcd.
+ */
+function securedBy(tls: SecureContextOptions): (address: string, options: ChannelOptions) => Channel {
+  const context = createSecureContext({ ...tls, allowPartialTrustChain: true });
+  return (address, options) => {
+    const host = new URL(`https://${address}`).hostname.replace(/^\[|\]$/g, "");
+    const credentials = ChannelCredentials.createFromSecureContext(context, {
+      checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
+    });
+    // gRPC sends the host as the TLS server name, and Node refuses an IP address there.
+    const name = isIP(host) ? { "grpc.ssl_target_name_override": "localhost" } : {};
+    return new Channel(address, credentials, { ...options, ...name });
+  };
+}
+
+/** The `grpcOptions` of one Etcd3. `tls` takes the place of the `credentials` in its own options. */
+export function failover(tls?: SecureContextOptions): ClientOptions {
+  const secured = tls && securedBy(tls);
   const shared = new Map<string, SharedChannel>();
   return {
     ...CHANNEL_OPTIONS,
     channelFactoryOverride(address, given, options) {
-      const open = (): Channel => new Channel(address, credentials ?? given, options);
+      const open = (): Channel => secured?.(address, options) ?? new Channel(address, given, options);
       // This one never connects, so etcd3 may close it whenever it likes.
       const unused = open();
       if (!shared.has(unused.getTarget())) shared.set(unused.getTarget(), new SharedChannel(open));

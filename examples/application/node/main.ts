@@ -2,8 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { createSecureContext, type SecureContextOptions } from "node:tls";
-import { ChannelCredentials } from "@grpc/grpc-js";
+import type { SecureContextOptions } from "node:tls";
 import { ConstantBackoff, noop } from "cockatiel";
 import { Etcd3 } from "etcd3";
 import { failover } from "#failover";
@@ -54,13 +53,8 @@ function connect(hosts: string[], tls: SecureContextOptions | undefined): Etcd3 
     hosts,
     // By default, etcd3 avoids a host for five seconds after a restart.
     faultHandling: { global: noop, host: () => noop, watchBackoff: new ConstantBackoff(250).next() },
-    grpcOptions: failover(tls && secured(tls)),
+    grpcOptions: failover(tls),
   });
-}
-
-/** With etcd3's own option `credentials`, ca.crt would need a root. Here an intermediate CA is enough, as it is for etcd. */
-function secured(tls: SecureContextOptions): ChannelCredentials {
-  return ChannelCredentials.createFromSecureContext(createSecureContext({ ...tls, allowPartialTrustChain: true }));
 }
 
 /** Repeats a write until a member acknowledges it. This is safe, because each attempt writes the same. */

@@ -24,7 +24,7 @@ class Server {
   constructor(anchor: "root" | "intermediate", member: TestMember) {
     const root = Authority.root(`for ${anchor}`);
     const ca = anchor === "root" ? root : root.intermediate("middle");
-    const server = ca.issue("server", { names: { ipAddresses: ["127.0.0.1"] } });
+    const server = ca.issue("server", { names: { dnsNames: ["reader"], ipAddresses: ["127.0.0.1"] } });
     const client = ca.issue("client");
     this.#files = { "ca.crt": ca.certificate, "tls.crt": client.certificate, "tls.key": client.key };
     const own = { cert: server.certificate, key: server.key, "trusted-ca": ca.certificate };
@@ -38,7 +38,8 @@ class Server {
       certChain: Buffer.from(client.certificate),
       privateKey: Buffer.from(client.key),
     };
-    this.#reader = new Etcd3({ hosts: `https://127.0.0.1:${member.clientPort}`, credentials });
+    const grpcOptions = { "grpc.ssl_target_name_override": "reader" };
+    this.#reader = new Etcd3({ hosts: `https://127.0.0.1:${member.clientPort}`, credentials, grpcOptions });
   }
 
   /** Replaces the files in a folder one after the other. */

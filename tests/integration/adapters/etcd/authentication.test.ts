@@ -154,6 +154,7 @@ describeWithEtcd("EtcdAdapter with TLS and authentication", () => {
     await eventually(() => etcd.memberList(withLeaf(leafOfRoot), DEADLINE_MS));
     const client = new Etcd3({
       hosts: `https://127.0.0.1:${member.clientPort}`,
+      grpcOptions: { "grpc.ssl_target_name_override": member.host },
       credentials: {
         rootCertificate: Buffer.from(authority.ca),
         certChain: Buffer.from(leafOfRoot.certificate),

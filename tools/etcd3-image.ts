@@ -13,11 +13,12 @@ export function buildEtcd3Image(): Image {
   buildSync({ entryPoints, outfile, bundle: true, platform: "node" });
   // etcd3 reads these from the folder next to that of its code.
   const protos = join(repository, "node_modules/etcd3/proto");
+  const node = nodeBinaries("client/node");
   return {
     name: etcd3Image,
-    key: hash(process.version, readFileSync(outfile), readFileSync(import.meta.filename)),
+    key: hash(process.version, JSON.stringify(node), readFileSync(outfile), readFileSync(import.meta.filename)),
     binaries: {
-      ...nodeBinaries("client/node"),
+      ...node,
       "client/lib/main.js": outfile,
       ...Object.fromEntries(readdirSync(protos).map((name) => [`client/proto/${name}`, join(protos, name)])),
     },

@@ -1,5 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
 import { hash } from "./cache.ts";
 import type { Image } from "./images.ts";
 
@@ -15,6 +16,8 @@ export function nodeImage(): Image {
 
 /** This machine's Node at a path of an image, and the libraries that it is linked to. */
 export function nodeBinaries(path: string): Image["binaries"] {
-  const libraries = execFileSync("ldd", [process.execPath], { encoding: "utf8" }).match(/\/\S+/g) ?? [];
-  return { [path]: process.execPath, ...Object.fromEntries(libraries.map((library) => [library, library])) };
+  const linked = execFileSync("ldd", [process.execPath], { encoding: "utf8" }).matchAll(/(?:(\S+) => )?(\/\S+)/g);
+  // An image has no ld.so.cache, so libraries go where the loader always looks. The loader itself keeps its path.
+  const libraries = linked.map(([, name, file = ""]) => [name ? resolve("/usr/lib", name) : file, file]);
+  return { [path]: process.execPath, ...Object.fromEntries(libraries) };
 }

@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
+import { delimiter, join } from "node:path";
+import { cacheRoot } from "./cache.ts";
 
 /**
  * Environment variables that simulate a machine without any caches: every cache is an empty folder below `folder`.
@@ -15,7 +16,7 @@ export function emptyMachine(folder: string): NodeJS.ProcessEnv {
   writeFileSync(settings, `Dir::State::Lists "${apt}/lists";\nDir::Cache "${apt}/cache";\n`);
   return {
     ...without(process.env, /^(XDG_.*_HOME|GOPATH|GOBIN|PULUMI_.*|ETCD_BINARY|npm_.*|NODE_OPTIONS|JEST_WORKER_ID)$/),
-    PATH: withoutOwnNode(process.env.PATH ?? ""),
+    PATH: withoutFetched(process.env.PATH ?? ""),
     HOME: home,
     GOMODCACHE: join(home, "go", "pkg", "mod"),
     GOCACHE: join(home, ".cache", "go-build"),
@@ -30,11 +31,10 @@ function without(variables: NodeJS.ProcessEnv, pattern: RegExp): NodeJS.ProcessE
   return Object.fromEntries(Object.entries(variables).filter(([name]) => !pattern.test(name)));
 }
 
-/** Removes the Node that the Makefile has put on PATH. */
-function withoutOwnNode(path: string): string {
-  const own = dirname(process.execPath);
+/** Removes a Node that the Makefile has fetched. The machine's own stays, as do the other programs in its folder. */
+function withoutFetched(path: string): string {
   return path
     .split(delimiter)
-    .filter((folder) => folder !== own && !folder.endsWith("node_modules/.bin"))
+    .filter((folder) => !folder.startsWith(cacheRoot) && !folder.endsWith("node_modules/.bin"))
     .join(delimiter);
 }

@@ -54,6 +54,11 @@ describe("with empty caches", () => {
     expect(run(join(programs, "bin", "busybox"), ["echo", "here"], { env })).toBe("here\n");
   });
 
+  test("the machine's own programs stay on PATH", () => {
+    const own = process.env.PATH!.split(delimiter).filter((path) => /^(\/usr|\/opt|\/s?bin)/.test(path));
+    expect(env.PATH!.split(delimiter)).toEqual(expect.arrayContaining(own));
+  });
+
   test("a Node that is new enough is fetched from npm", () => {
     // A fake `node` that reports an old version.
     const old = join(folder, "old-node");
@@ -63,7 +68,7 @@ describe("with empty caches", () => {
     const path = [old, env.PATH].join(delimiter);
     const bin = run(join(repository, "tools", "node.sh"), [], { env: { ...env, PATH: path } }).trim();
     expect(bin).toContain(join(folder, "home"));
-    expect(Number(/^v(\d+)\./.exec(run(join(bin, "node"), ["--version"], { env }))?.[1])).toBeGreaterThanOrEqual(24);
+    expect(Number(/^v(\d+)\./.exec(run(join(bin, "node"), ["--version"], { env }))?.[1])).toBeGreaterThanOrEqual(26);
   }, 300_000);
 
   test("the packages of the lock file are fetched from npm", () => {

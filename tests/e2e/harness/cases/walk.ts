@@ -1,6 +1,6 @@
 import { recordedText } from "../../../../engine/plan";
 import { countedRestarts, planDifference, predictedLeader } from "../evidence/plan";
-import { deletedUnderPods, outages, passes, restarts } from "../evidence/timeline";
+import { containerRestarts, deletedUnderPods, outages, passes, restarts } from "../evidence/timeline";
 import { electionsBetween, leaderAt } from "../load/leadership";
 import type { Change, Evidence } from "../operations/change";
 import { fits } from "../program/step-pattern";
@@ -23,7 +23,7 @@ export function expectWalk(scenario: () => Scenario, change: Change, evidence: (
   });
 
   test("restarts no container inside its pod", () => {
-    expect(evidence().pods.filter(({ pod }) => pod.containerRestarts > 0)).toEqual([]);
+    expect(containerRestarts(evidence().pods)).toEqual([]);
   });
 
   test("restarts the leader last, and moves leadership to another member at most once per rolling restart", () => {

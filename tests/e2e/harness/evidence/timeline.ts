@@ -94,6 +94,12 @@ export function restartsBeforeRemoval(events: PodEvent[], members: { name: strin
   });
 }
 
+/** Events that show a container restart since the watch began. A pod keeps its count from earlier changes. */
+export function containerRestarts(events: PodEvent[]): PodEvent[] {
+  const before = new Map(events.filter(({ initial }) => initial).map(({ pod }) => [pod.uid, pod.containerRestarts]));
+  return events.filter(({ pod }) => pod.containerRestarts > (before.get(pod.uid) ?? 0));
+}
+
 /** Groups restarts by revision: each pass has its own. */
 export function passes(all: Restart[]): ObservedPass[] {
   const found: ObservedPass[] = [];

@@ -1,4 +1,5 @@
 import {
+  containerRestarts,
   deletedUnderPods,
   outages,
   type PodEvent,
@@ -100,6 +101,28 @@ describe("restarts and passes", () => {
     expect(restarts(story.events)).toEqual([]);
     story.tell("etcd-1", {}, { gone: true }).tell("etcd-1", { uid: "new" });
     expect(restarts(story.events)).toEqual([{ member: "etcd-1", downAt: 4000, revision: "r1" }]);
+  });
+});
+
+describe("container restarts", () => {
+  const restartedTwice = () => {
+    const story = new Story();
+    story.events[1]!.pod.containerRestarts = 2;
+    return story;
+  };
+  const counts = ({ events }: Story) => containerRestarts(events).map(({ pod }) => [pod.uid, pod.containerRestarts]);
+
+  test("those from before the watch do not count", () => {
+    expect(counts(restartedTwice().tell("etcd-1", { terminating: true, containerRestarts: 2 }))).toEqual([]);
+  });
+
+  test("another one in the same pod counts", () => {
+    expect(counts(restartedTwice().tell("etcd-1", { containerRestarts: 3 }))).toEqual([["etcd-1 old", 3]]);
+  });
+
+  test("the first one in the member's next pod counts", () => {
+    const story = restartedTwice().tell("etcd-1", { uid: "etcd-1 r2", containerRestarts: 1 });
+    expect(counts(story)).toEqual([["etcd-1 r2", 1]]);
   });
 });
 

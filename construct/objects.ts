@@ -11,7 +11,7 @@ import {
   roleOf,
   trustBundleName,
 } from "../config";
-import { type ChangingObjects, certManagerObjects, finalWorkload } from "../engine";
+import { certManagerObjects, finalWorkload } from "../engine";
 import {
   closedBootstrap,
   finalStage,
@@ -33,6 +33,12 @@ import {
 } from "../manifests";
 import { forAppliers } from "./appliers";
 import type { MissingObject } from "./types";
+
+interface ChangingObjects {
+  workload: KubeObject;
+  trustBundle?: KubeObject | undefined;
+  certificates: KubeObject[];
+}
 
 /** The objects after an update to this spec. `trusted`: the CAs that members accept, PEM; absent if not known. */
 export function settledObjects(spec: EtcdSpec, trusted: string | undefined): ChangingObjects {

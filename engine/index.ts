@@ -1,4 +1,3 @@
-export type { ChangingObjects } from "./action";
 export { restartPermissions } from "./applications";
 export {
   type CertificateSecret,
@@ -112,7 +111,6 @@ export {
   type Labelling,
   labellingPort,
   type Outcome,
-  outlineUpdate,
   overriding,
   type Preview,
   previewHosts,

@@ -1,9 +1,6 @@
-import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import {
   bootstrapName,
   bugWarning,
-  classify,
   describeProblem,
   type EtcdSpec,
   keyName,
@@ -14,20 +11,17 @@ import {
 } from "../../config";
 import { validateKubernetesFields } from "../../construct/kubernetes-fields";
 import { renderLocked } from "../../construct/locked-cluster";
-import { foreignDataKey, missingObjects, renderSettled } from "../../construct/objects";
+import { foreignDataKey, renderSettled } from "../../construct/objects";
 import { exitCodeOf, readOptions, type Streams, UserError } from "../shared";
-import { stageText, walkText } from "./instructions";
 import { deleteRemoved, stackSource } from "./locked";
 import { lockedRestoreObjects, restoreObjects, withoutMembers } from "./restore";
-import { readPreviousStackFile, readStackFile } from "./stack-file";
+import { readStackFile } from "./stack-file";
 import { furtherCas, trustedCas } from "./trusted-cas";
-import { planRestarts, type Walk } from "./walk";
 import { describeMissing, toYaml, writeYaml } from "./yaml";
 
 const USAGE = `Usage:
   pulumi-etcd-synth STACK.yaml [--lock FILE] [--new | --stopped] [--ca CA.pem] [-o DIR]
   pulumi-etcd-synth STACK.yaml [--lock FILE] --restore SNAPSHOT
-  pulumi-etcd-synth --walk FROM.yaml TO.yaml [--ca CA.pem] [--old-ca CA.pem] [-o DIR]
 
 Writes the Kubernetes objects of a stack config as YAML, to standard output or into DIR.
 
@@ -35,9 +29,7 @@ Writes the Kubernetes objects of a stack config as YAML, to standard output or i
   --new      for a cluster that does not exist yet: its members form it
   --stopped  the same objects, but the workload runs no member
   --restore  only the pods that write a snapshot to the volumes of stopped members
-  --walk     the stages from one config to another, with the steps between them
   --ca       CA certificates that members and clients trust, PEM
-  --old-ca   with --walk: the CAs that they currently trust. Default: --ca
   -o         output directory: one file per object; with --walk, one subdirectory per stage
   --no-validate
              do not check sidecars, affinities and the like against the schema of Kubernetes
@@ -53,27 +45,9 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   const { values, positionals } = readOptions(args, USAGE, OPTIONS);
   if (values.help) return streams.out(USAGE);
   const { ca, output } = values;
-  const [first, second] = positionals;
+  const [first] = positionals;
   assertOneMode(values);
-  if (values.walk) {
-    if (!first || !second || positionals.length > 2) throw new UserError(`--walk needs two stack files\n\n${USAGE}`);
-    if (values.lock !== undefined)
-      throw new UserError("--lock cannot be used with --walk: run pulumi-etcd-update instead");
-    if (values.new) throw new UserError("--new cannot be used with --walk, which changes an existing cluster");
-    const to = readStackFile(second);
-    const { spec: from, unreadable } = readPreviousStackFile(first, second);
-    note(
-      streams,
-      unreadable.map(
-        (key) => `${first}: the value of ${keyName(key)} is not valid any more, so the steps restart every member.`,
-      ),
-    );
-    if (!values["no-validate"]) validateKubernetesFields(to);
-    // Another issuer may have another CA.
-    const oldCa = values["old-ca"] ?? (classify(from, to).issuerChanged ? undefined : ca);
-    const cas = { from: trustedCas(from, oldCa), to: trustedCas(to, ca) };
-    return writeWalk(await planRestarts(from, to, cas), output, streams);
-  }
+  if (values.walk) throw new UserError("--walk was removed. Run pulumi-etcd-update: see docs/gitops.md");
   if (!first || positionals.length > 1) throw new UserError(`one stack file is needed\n\n${USAGE}`);
   if (values["old-ca"] !== undefined) throw new UserError("--old-ca needs --walk");
   if (values.lock !== undefined) return writeLocked(first, { ...values, lock: values.lock }, streams);
@@ -172,28 +146,6 @@ function writeLocked(stack: string, values: Values & { lock: string }, streams: 
     notices.map((each) => `${describeProblem(each)}.`),
   );
   note(streams, [...missing.map(describeMissing), ...knownBugs(spec), ...own]);
-}
-
-function writeWalk(walk: Walk, folder: string | undefined, streams: Streams): void {
-  const { to, stages, cas } = walk;
-  const trusted = cas.to ?? cas.from;
-  const missing = missingObjects(to.tls ? to : walk.from, trusted);
-  if (folder === undefined) {
-    streams.out(commented(walkText(walk)));
-    for (const stage of stages) streams.out(`---\n${commented(stageText(stage))}${toYaml(stage.objects, missing)}`);
-  } else {
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, "README.md"), walkText(walk));
-    for (const stage of stages) {
-      noteLeftovers(writeYaml(join(folder, stage.folder), stage.objects, missing), streams);
-      writeFileSync(join(folder, stage.folder, "README.md"), stageText(stage));
-    }
-  }
-  note(streams, [...missing.map(describeMissing), ...casToAdd(to, trusted), ...knownBugs(to)]);
-}
-
-function commented(text: string): string {
-  return text.replace(/^(?=.)/gm, "# ").replace(/^$(?=\n)/gm, "#");
 }
 
 function casToAdd(spec: EtcdSpec, trusted: string | undefined): string[] {

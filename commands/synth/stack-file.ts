@@ -1,12 +1,5 @@
 import { LineCounter, parse, YAMLError } from "yaml";
-import {
-  ConfigError,
-  type EtcdSpec,
-  parsePreviousSpec,
-  parseSpec,
-  secretKeyProblems,
-  withStatelessVersion,
-} from "../../config";
+import { ConfigError, type EtcdSpec, parseSpec, secretKeyProblems, withStatelessVersion } from "../../config";
 import { readText, UserError } from "../shared";
 
 const PREFIX = "etcd:";
@@ -17,11 +10,6 @@ const PREFIX = "etcd:";
  */
 export function readStackFile(path: string): EtcdSpec {
   return parseSpec(withStatelessVersion(rawConfig(path))).spec;
-}
-
-/** Reads the config that a cluster currently runs with, which may no longer be valid. `nextPath`: the new config's file. */
-export function readPreviousStackFile(path: string, nextPath: string): ReturnType<typeof parsePreviousSpec> {
-  return parsePreviousSpec(withStatelessVersion(rawConfig(path)), withStatelessVersion(rawConfig(nextPath)));
 }
 
 /** The keys of a stack file, without their prefix. */

@@ -1,5 +1,4 @@
-import type { CodedProblem, ConfigProblem, EtcdSpec, OperationKind } from "../../config";
-import type { KubeObject } from "../../manifests";
+import type { CodedProblem, EtcdSpec, OperationKind } from "../../config";
 import { type Cluster, isOnKubernetes, type Journal, type Observation } from "../cluster";
 import type { PlanStep } from "../plan";
 import type { HostsPorts, KubePorts, Ports } from "../ports";
@@ -22,10 +21,8 @@ export interface Action<In = void, Out = void, P extends Ports = Ports> {
   /** Returns the action's steps and the state after them. Changes nothing. */
   plan(planning: Planning<P>, input: In): Promise<Planned<Out>>;
   run(running: Running<P>, input: In): Promise<Out>;
-  /** For GitOps: like `plan`, but without querying the cluster. Default: `plan`. */
+  /** Like `plan`, but without querying members or reading Secrets. See `readOnly`. */
   assume?(planning: Planning<P>, input: In): Promise<Planned<Out>>;
-  /** For GitOps: what the user must apply and do. By default, the user performs each step by hand. */
-  script?(script: Script, input: In, part: Part): void;
   /**
    * Set if the action is planned from the live cluster, so that planning it again would repeat the same work. Not for
    * actions with a result.
@@ -43,8 +40,6 @@ export interface Operation<Work = unknown, P extends Ports = Ports> extends Acti
   due(update: Update<P>): Promise<Work | undefined>;
   /** Whether `backup.before` takes a snapshot first. */
   risksData?: true;
-  /** For GitOps: the problems to report if the change needs this operation and applying YAML cannot perform it. */
-  liveOnly?(from: EtcdSpec, to: EtcdSpec): Iterable<ConfigProblem>;
 }
 
 /** Refuses an update, or adds notes and warnings to its preview, which Pulumi also runs right before each update. */
@@ -144,25 +139,4 @@ export interface Running<P extends Ports = Ports> extends Update<P> {
   readonly journal: Journal;
   /** Makes the next `look` read the cluster again. This happens after each action anyway. */
   forget(): void;
-}
-
-/** The objects that change during an update. */
-export interface ChangingObjects {
-  workload: KubeObject;
-  /** Absent without TLS, or if the CAs are not known. */
-  trustBundle?: KubeObject | undefined;
-  /** Includes the issuer created for `tls.issuer`. */
-  certificates: KubeObject[];
-}
-
-/** Collects the stages of a change for GitOps. */
-export interface Script {
-  readonly from: EtcdSpec;
-  readonly to: EtcdSpec;
-  readonly objects: ChangingObjects;
-  /** Starts a new stage with this name. */
-  begin(name: string): void;
-  apply(changed: Partial<ChangingObjects>): void;
-  /** Adds a step that the user must perform by hand. */
-  tell(step: PlanStep): void;
 }

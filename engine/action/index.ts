@@ -2,7 +2,6 @@ export {
   type Action,
   type AnyAction,
   appliesTo,
-  type ChangingObjects,
   type Check,
   type HostsOperation,
   type KubeAction,
@@ -14,7 +13,6 @@ export {
   type PlannedPart,
   type Planning,
   type Running,
-  type Script,
   type Update,
 } from "./action";
 export { withNewVolumes } from "./new-volumes";

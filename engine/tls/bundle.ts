@@ -1,6 +1,5 @@
 import type { EtcdSpec, IssuerRef } from "../../config";
 import { certificateOf } from "../../config";
-import { renderTrustBundle, TRUST_BUNDLE_KEY } from "../../manifests";
 import { type Action, hasTlsMembers, type State, type Update } from "../action";
 import {
   type ComingLeaves,
@@ -55,8 +54,6 @@ export const discoverCas: Action<EtcdSpec, Trust | undefined> = {
     const steps = asked.map((issuer): PlanStep => ({ kind: "ask-issuer", issuer, mayRestart }));
     return { steps, warnings, notes: mayRestart ? [UNKNOWN_CA] : [], result: trust };
   },
-
-  assume: async ({ request: { ca } }) => ({ result: ca === undefined ? undefined : { pem: ca } }),
 
   async run(running, spec) {
     const cluster = running.cluster.withSpec(spec);
@@ -122,13 +119,6 @@ export const setBundle: Action<Trust> = {
     await writeBundle(running.cluster, bundle.pem!);
     if (steps.length > 0) await refreshApplications(running.cluster);
     for (const step of steps) running.journal.note(step, "CertificateSynced");
-  },
-
-  script(script, bundle, { steps = [] }) {
-    if (steps.length === 0) return;
-    script.begin("trust");
-    const { [TRUST_BUNDLE_KEY]: _, ...earlier } = (script.objects.trustBundle?.data ?? {}) as { [key: string]: string };
-    script.apply({ trustBundle: renderTrustBundle(script.to, bundle.pem!, earlier) });
   },
 };
 

@@ -88,11 +88,6 @@ export const reissueCertificates: KubeAction<Trust | undefined, boolean | undefi
 
   run: ({ cluster, previous, journal }, finalCas) =>
     sourceOf(cluster.spec).sync(cluster, { previous, finalCas: finalCas?.pem }, journal),
-
-  script(script, _, { steps = [] }) {
-    if (steps.length > 0) script.begin("certificates");
-    for (const step of steps) script.tell(step);
-  },
 };
 
 /** Copies the members' current certificates to the spec's Secret names, so that a rolling restart can mount them. */

@@ -2,7 +2,7 @@ import { classify } from "../../config";
 import { finalStage, withHeldServer } from "../../manifests";
 import { type Action, hasTlsMembers, renderingOf, type State, type Update, type UpdateRequest } from "../action";
 import { takeSafetySnapshot } from "../operations/snapshot";
-import { type RollingRestart, rollingLabel } from "../plan";
+import type { RollingRestart } from "../plan";
 import { currentStage } from "../repair";
 import {
   afterPlan,
@@ -11,10 +11,8 @@ import {
   type Plan,
   planRestarts,
   type Rendering,
-  renderStage,
   restarts,
   rollMembers,
-  sameStage,
 } from "../restarts";
 import { casNotIn, revisionOf, type Trust } from "../x509";
 import { admitsAlready, admittingBoth } from "./admission";
@@ -55,17 +53,6 @@ const restartMembers: Action<RestartWork> = {
     const { observation } = await running.look();
     const cluster = observation.cluster.withSpec(rendering.spec);
     await rollMembers({ ...observation, cluster }, rendering, plan, running.journal, isFinal, running.previous);
-  },
-
-  script(script, { plan, rendering }) {
-    for (const { rolling, steps } of plan.rollingRestarts) {
-      const { reason, to } = rolling;
-      script.begin(reason ? rollingLabel(rolling) : sameStage(to, finalStage(script.from)) ? "restart" : to.peer);
-      for (const step of steps) {
-        if (step.kind === "template") script.apply({ workload: renderStage(rendering, to, true) });
-        else script.tell(step);
-      }
-    }
   },
 };
 

@@ -1,12 +1,11 @@
-export { certManagerObjects, finalWorkload } from "./assumed";
 export { extendTrust, previewTrust, type TrustPreview, type TrustRequest } from "./extend-trust";
 export { withoutMember } from "./failed-creation";
+export { certManagerObjects, finalWorkload } from "./final-objects";
 export type { Findings } from "./findings";
 export { joinHalves } from "./findings";
 export { assertSamePlace, carryOutHosts, type EarlierHosts, previewHosts } from "./hosts";
 export { type ComingUpdate, warnOfKnownBugs } from "./known-bugs";
 export { type Labelling, labellingPort } from "./labelling-port";
-export { outlineUpdate } from "./outline";
 export { overriding } from "./overriding";
 export { readAhead } from "./read-ahead";
 export { previewReadOnly, readOnlyPorts } from "./read-only";

@@ -1,4 +1,3 @@
-import { problem } from "../../../config";
 import type { KubeOperation } from "../../action";
 import { growthProblems, growthStep, growVolumes, smallVolumes } from "./growth";
 
@@ -31,15 +30,5 @@ export const grow: KubeOperation<number[]> = {
     const { spec } = running.request;
     await growVolumes((await running.look()).observation.cluster, spec, small);
     running.journal.note(growthStep(spec, small), "UpdateDatabase");
-  },
-
-  *liveOnly({ storage: before }, { namespace, storage, workload }) {
-    if (before.size === storage.size) return;
-    yield problem(
-      "storage.size",
-      storage.size,
-      `cannot be changed from ${before.size} by applying YAML: Kubernetes does not change the size of volumes in a ${workload.kind}`,
-      `Keep ${before.size}, and grow the volumes themselves: \`kubectl -n ${namespace} edit pvc NAME\``,
-    );
   },
 };

@@ -1,4 +1,3 @@
-import { problem } from "../../../config";
 import { type Check, type KubeOperation, kubeCheck, wantedCluster, withNewVolumes } from "../../action";
 import { isMigrated, refuse } from "../../cluster";
 import { changeSize, planSize, sizePlanStep } from "../resize";
@@ -74,16 +73,6 @@ export const removeOld: KubeOperation<true> = {
   async run(running) {
     const { request, journal } = running;
     await new OldMembersChange(wantedCluster(request, await running.look()), request.spec, journal).run();
-  },
-
-  *liveOnly({ migrate: before }, { migrate }) {
-    if (!migrate?.removeOld || before?.removeOld) return;
-    yield problem(
-      "migrate.removeOld",
-      true,
-      "cannot be done by applying YAML: members have to be removed from the running cluster",
-      "Leave it out, and remove the old members by hand (etcdctl member remove)",
-    );
   },
 };
 

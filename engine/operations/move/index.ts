@@ -1,4 +1,4 @@
-import { type EtcdSpec, keyName, memberName, problem, withoutToken } from "../../../config";
+import { type EtcdSpec, keyName, memberName, withoutToken } from "../../../config";
 import { type Check, type KubeOperation, kubeCheck, type Part, withNewVolumes } from "../../action";
 import { otherClassProblems } from "../../checks";
 import { type KubeObservation, namedOrdinal, type Replacement } from "../../cluster";
@@ -30,16 +30,6 @@ export const move: KubeOperation<Replacement[]> = {
   },
 
   run: (running, moves) => replaceEach(running, moves),
-
-  *liveOnly({ storage: before }, { storage, workload }) {
-    if (before.className === storage.className) return;
-    yield problem(
-      "storage.class",
-      storage.className,
-      `cannot be changed by applying YAML: Kubernetes does not change the StorageClass in a ${workload.kind}`,
-      before.className === undefined ? "Leave it out" : `Keep ${JSON.stringify(before.className)}`,
-    );
-  },
 };
 
 /**

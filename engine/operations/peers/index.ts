@@ -28,12 +28,6 @@ export const addPeerServices: KubeOperation<true> = {
     await registerServices(wantedCluster(running.request, await running.look()));
     running.journal.note(ADD_PEER_SERVICES, "UpdateDatabase");
   },
-
-  script(script) {
-    script.begin("peers");
-    script.apply({});
-    script.tell(ADD_PEER_SERVICES);
-  },
 };
 
 /**
@@ -49,8 +43,8 @@ export const dropPeerServices: KubeOperation<true> = {
     const { spec } = update.request;
     if (spec.service?.stablePeers) return undefined;
     const { members, workload, silence } = (await update.look()).observation;
-    // Do not block the repair of a cluster without a quorum. With GitOps, no member is queried, so the previous config
-    // decides.
+    // Do not block the repair of a cluster without a quorum. A read-only preview queries no member, so the previous
+    // config decides.
     if (!workload || silence) return undefined;
     return (members?.some((member) => isRegistered(spec, member)) ?? hadServices(update)) || undefined;
   },

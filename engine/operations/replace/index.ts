@@ -1,4 +1,3 @@
-import { problem } from "../../../config";
 import { type Check, kubeCheck, type Operation, type Running, withNewVolumes } from "../../action";
 import { spreadNotes } from "../../checks";
 import { type Observation, type Replacement, readReplacement } from "../../cluster";
@@ -33,16 +32,6 @@ export const replace: Operation<{ asked: string | undefined }> = {
     await forgetCalledOff((await running.look()).observation, asked);
     const find = (observation: Observation) => dueReplacements(observation, running.request.spec, asked);
     await replaceEach(running, await running.whileAnswering(find));
-  },
-
-  *liveOnly({ rollout: before }, { rollout }) {
-    if (rollout.replace === undefined || rollout.replace === before.replace) return;
-    yield problem(
-      "rollout.replace",
-      rollout.replace,
-      "cannot be done by applying YAML: a member is replaced through etcd itself",
-      "Leave it out, and replace the member by hand, as docs/recovery.md says (Replace a member by hand)",
-    );
   },
 };
 

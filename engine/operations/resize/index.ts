@@ -1,4 +1,3 @@
-import { problem } from "../../../config";
 import { type KubeOperation, type Part, type Running, renderingOf, withNewVolumes } from "../../action";
 import { otherClassProblems, volumePermissionsProblems } from "../../checks";
 import { templateStorage } from "../../cluster";
@@ -56,16 +55,6 @@ export const resize: KubeOperation<SizePlan> = {
   },
 
   run: (running) => changeSize(running),
-
-  *liveOnly({ replicas: before }, { replicas }) {
-    if (before === replicas) return;
-    yield problem(
-      "replicas",
-      replicas,
-      `cannot be changed from ${before} by applying YAML: members are added and removed through etcd itself, one at a time`,
-      `Keep ${before}, or change the members by hand (etcd's guide to runtime reconfiguration) and render the new config afterwards`,
-    );
-  },
 };
 
 /**

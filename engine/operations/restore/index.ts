@@ -1,4 +1,3 @@
-import { dataSource, isRestore, isSnapshot, problem } from "../../../config";
 import { type Operation, type Part, withNewVolumes } from "../../action";
 import { MOST_MEMBERS, refuse } from "../../cluster";
 import { DESTRUCTIVE, dueSource, readLedger } from "../../requests";
@@ -62,20 +61,6 @@ export const restore: Operation<{ asked: string | undefined }> = {
     await running.reviewRequests(DESTRUCTIVE);
     const next = await restore.due(running);
     if (next) await running.do(restore, next);
-  },
-
-  *liveOnly(from, to) {
-    if (!isRestore(from, to)) return;
-    const source = dataSource(to)!;
-    const rule =
-      "cannot be done by applying YAML: the members have to be stopped, and their volumes deleted, in between";
-    if (isSnapshot(source)) {
-      const fix = "Use a lock file (docs/gitops.md), or leave it out and follow docs/reference/manual-restore.md";
-      yield problem("backup.restore.snapshot", source, rule, fix);
-    } else {
-      const fix = "Use a lock file (docs/gitops.md), or leave it out and follow docs/reference/manual-recovery.md";
-      yield problem("rollout.recover", source, rule, fix);
-    }
   },
 };
 export { lostDataCause } from "./lost-quorum";

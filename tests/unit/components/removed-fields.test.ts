@@ -1,5 +1,4 @@
 import * as pulumi from "@pulumi/pulumi";
-import { planRestarts } from "../../../commands/synth/walk";
 import { stateIfReadable } from "../../../components/resources/own-state";
 import { withRemovals } from "../../../components/resources/removed-fields";
 import { parseSpec } from "../../../config";
@@ -7,9 +6,9 @@ import { renderServices } from "../../../manifests";
 
 jest.mock("../../../components/resources/own-state", () => ({ stateIfReadable: jest.fn() }));
 
-const backup = (s3 = {}) => ({ backup: { schedule: "@daily", s3: { bucket: "etcd", ...s3 } } });
+const _backup = (s3 = {}) => ({ backup: { schedule: "@daily", s3: { bucket: "etcd", ...s3 } } });
 const service = (settings = {}) => renderServices(parseSpec({ service: settings }).spec)[0];
-const podOf = ({ spec }) => (spec.jobTemplate?.spec ?? spec).template.spec;
+const _podOf = ({ spec }) => (spec.jobTemplate?.spec ?? spec).template.spec;
 
 const DUAL = service({ ipFamilyPolicy: "PreferDualStack" });
 
@@ -33,16 +32,4 @@ test.each([
 
 test("two IP families need no policy in the config", () => {
   expect(service({ ipFamilies: ["IPv4", "IPv6"] }).spec.ipFamilyPolicy).toBe("RequireDualStack");
-});
-
-test("the stages for GitOps spell the removals out", async () => {
-  const before = {
-    ...backup({ serviceAccountName: "backups" }),
-    pod: { serviceAccountName: "etcd" },
-    service: { ipFamilyPolicy: "PreferDualStack" },
-  };
-  const { stages } = await planRestarts(parseSpec(before).spec, parseSpec(backup()).spec, {});
-  const last = (kind) => stages.at(-1).objects.find((object) => object.kind === kind);
-  expect(["StatefulSet", "CronJob"].map((kind) => podOf(last(kind)).serviceAccount)).toEqual(["", ""]);
-  expect(last("Service").spec.ipFamilyPolicy).toBe("SingleStack");
 });

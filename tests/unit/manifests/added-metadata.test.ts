@@ -1,5 +1,4 @@
 import { changeLines, classify, type EtcdSpec, parseSpec } from "../../../config";
-import { outlineUpdate } from "../../../engine";
 import { certificatesOn } from "../../../engine/cluster/secrets";
 import type { KubePort } from "../../../engine/ports";
 import { type KubeObject, renderCertificates, renderTrustBundle } from "../../../manifests";
@@ -29,12 +28,10 @@ test("the trust bundle gets them from a manager of their own, and its copy does 
 test.each([
   [{}, ADDED],
   [ADDED, {}],
-])("the change from %j is shown and reaches GitOps, but is no operation", async (before, after) => {
+])("the change from %j is shown, but is no operation", (before, after) => {
   const [from, to] = [specOf(before), specOf(after)];
   expect(classify(from, to)).toMatchObject({ kind: "none", aliases: [] });
   expect(changeLines(from, to).join()).toMatch(/tls\.clients\[orders\]\.labels\.team.*tls\.trustBundle\.labels\.team/);
-  const { stages } = await outlineUpdate({ from, to, cas: { from: CA, to: CA } });
-  expect(stages.at(-1)!.objects.trustBundle).toEqual(renderTrustBundle(to, CA));
 });
 
 test.each([

@@ -1,4 +1,3 @@
-import { planRestarts } from "../../../commands/synth/walk";
 import { classify, parseIssuer, parseSpec, restartingKeys } from "../../../config";
 import { allObjects, settledObjects } from "../../../construct/objects";
 import { renderIssuer } from "../../../manifests";
@@ -75,10 +74,4 @@ test("empty keys leave the spec as it is", () => {
 test("it is a reason for restarts only if the pods change", () => {
   expect(restartingKeys(specOf({}), specOf({ commonMetadata }))).toContain("commonMetadata.labels");
   expect(classify(specOf({ pod: commonMetadata }), specOf({ commonMetadata })).kind).toBe("none");
-});
-
-test("the steps for GitOps say how to get past the immutable claim template", async () => {
-  const notesFor = async (from, to) => (await planRestarts(specOf(from), specOf(to), {})).notes.join();
-  expect(await notesFor({}, { commonMetadata })).toContain("delete statefulset etcd --cascade=orphan");
-  expect(await notesFor({ commonMetadata }, { commonMetadata, rollout: { restart: "1" } })).not.toContain("orphan");
 });

@@ -37,14 +37,6 @@ test.each([[[]], [["--new"]], [["--stopped"]]])(
   },
 );
 
-test("--walk restarts the members for that fix, and warns only of the version at which it ends", async () => {
-  const [open, fixed] = [stackFile("open.yaml", {}), stackFile("fixed.yaml", { version: DEFAULT_VERSION })];
-  const forth = await synth("--walk", open, fixed);
-  expect([forth.code, forth.error, imagesIn(forth.out)]).toEqual([0, "", [`quay.io/coreos/etcd:v${DEFAULT_VERSION}`]]);
-  expect(forth.out).toContain(`${RELEASED} -> ${DEFAULT_VERSION}`);
-  expect((await synth("--walk", fixed, open)).error).toContain("known bug");
-});
-
 test.each([
   [{}, RELEASED, 1],
   [{ new: true, version: undefined }, RELEASED, 1],

@@ -142,88 +142,8 @@ test.each<[string, () => string[], string]>([
   ["a file without a certificate", () => [join(STACKS, "Pulumi.local.yaml"), "--ca", __filename], "in PEM"],
   ["no file", () => [], "one stack file is needed"],
   ["an unknown option", () => ["--walks"], "Unknown option '--walks'"],
-  [
-    "a change that a preview refuses",
-    () => ["--walk", stackFile("x", BASE), stackFile("y", { ...BASE, name: "other" })],
-    "cannot be changed on a running cluster",
-  ],
-  [
-    "another number of members, which needs more than YAML",
-    () => ["--walk", stackFile("x", BASE), stackFile("y", { ...BASE, replicas: 5 })],
-    "etcd:replicas = 5: cannot be changed from 3 by applying YAML",
-  ],
-  [
-    "other volumes, which a StatefulSet cannot get",
-    () => ["--walk", stackFile("x", BASE), stackFile("y", { ...BASE, storage: { size: "16Gi", class: "fast" } })],
-    'etcd:storage.class = "fast": cannot be changed by applying YAML',
-  ],
-  [
-    "another issuer without the present CA",
-    () => [
-      ...["--ca", inFolder("b.pem")],
-      "--walk",
-      stackFile("x", { ...BASE, tls: { issuerRef: { name: "a" } } }),
-      stackFile("y", { ...BASE, tls: { issuerRef: { name: "b" } } }),
-    ],
-    "Pass the CA of the new issuer with --ca, and the CA of the current issuer with --old-ca",
-  ],
 ])("refuses %s", async (_, args, message) => {
   const { code, out, error } = await synth(...args());
   expect([code, out]).toEqual([1, ""]);
   expect(error).toContain(message);
-});
-
-test("--walk writes a folder for each stage, and the steps between them", async () => {
-  const target = inFolder("walk");
-  const tls = { issuerRef: { name: "a" } };
-  const files = [stackFile("plain", BASE), stackFile("tls", { ...BASE, tls })];
-  expect(await synth("--walk", ...files, "--ca", inFolder("a.pem"), "-o", target)).toMatchObject({
-    code: 0,
-    error: expect.stringMatching(/^etcd:version: etcd 3.7.3 has a known bug .*\n$/),
-  });
-  expect(readdirSync(target)).toEqual(["1-certificates", "2-bridge", "3-tls", "README.md"]);
-  expect(readFileSync(join(target, "3-tls/README.md"), "utf8").split("\n").slice(0, 5)).toEqual([
-    "# 3-tls",
-    "",
-    "1. pass 2/2: register the peer URLs of db-1: http and https",
-    "2. apply the objects in this directory",
-    "3. pass 2/2: restart db-1",
-  ]);
-  const { out } = await synth(files[1]!, "--ca", inFolder("a.pem"));
-  const last = readdirSync(join(target, "3-tls")).filter((file) => file.endsWith(".yaml"));
-  expect(named(last.flatMap((file) => objectsIn(readFileSync(join(target, "3-tls", file), "utf8")))).sort()).toEqual(
-    named(objectsIn(out)).sort(),
-  );
-});
-
-test("what Kubernetes would refuse is not written, but a walk may lead away from it", async () => {
-  const bad = stackFile("bad.yaml", { pod: { tolerations: [{ operator: "exists" }] } });
-  const good = stackFile("good.yaml", { pod: { tolerations: [{ operator: "Exists" }] } });
-  const refused = { code: 1, out: "", error: expect.stringContaining('etcd:pod.tolerations[0].operator = "exists"') };
-  expect(await synth(bad)).toEqual(refused);
-  expect(await synth("--walk", good, bad)).toEqual(refused);
-  expect((await synth("--walk", bad, good)).code).toBe(0);
-  expect((await synth(bad, "--no-validate")).out).toContain("operator: exists");
-});
-
-describe("a wrong value in the previous config", () => {
-  const walk = (from, to) =>
-    synth("--walk", stackFile("from.yaml", { replicas: 3, ...from }), stackFile("to.yaml", { replicas: 3, ...to }));
-
-  test.each([
-    [{ extraArgs: { "quota-backend-bytes": "8GB" } }, { extraArgs: { "quota-backend-bytes": 8_000_000_000 } }],
-    [{ extraArgs: { "quota-backend-bytes": "8GB" } }, { settings: { quota: "1Gi" } }],
-    [{ extraEnv: [{ name: "GOMEMLIMIT", value: "1GB" }] }, {}],
-    [{ resources: { limits: { memory: "512m" } } }, { resources: { limits: { memory: "512Mi" } } }],
-    [{ resources: { limits: { memory: "much" } } }, {}],
-    [{ settings: { logLevel: "loud" } }, {}],
-  ])("%j does not block the way to %j, and is refused as a goal", async (wrong, right) => {
-    const { code, out } = await walk(wrong, right);
-    expect([code, out.match(/^# \d+\. .*restart etcd-\d$/gm)?.length]).toEqual([0, 3]);
-    expect((await walk(right, wrong)).code).not.toBe(0);
-  });
-
-  test("an unknown key is still an error", async () => {
-    expect((await walk({ replica: 3 }, {})).code).not.toBe(0);
-  });
 });

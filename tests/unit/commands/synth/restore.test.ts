@@ -71,7 +71,6 @@ test.each([
   [{ backup }, ["--restore", "a.db", "-o", folder], "must not be committed"],
   [{ backup }, ["--restore", "a.db", "--stopped"], "--restore cannot be used with --stopped"],
   [{}, ["--stopped", "--new"], "--stopped cannot be used with --new"],
-  [{}, ["--stopped", "--walk"], "--stopped cannot be used with --walk"],
 ])("%j with %j is refused", async (config, args, text) => {
   expect(await synth(config, ...args)).toMatchObject({ code: 1, out: "", error: expect.stringContaining(text) });
 });

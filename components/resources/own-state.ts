@@ -80,7 +80,7 @@ export function stateIfReadable(): Promise<State | undefined> {
   return stateOfRun().catch(() => undefined);
 }
 
-async function readState(): Promise<State> {
+export async function readState(): Promise<State> {
   return (await stateOfRun()) ?? {};
 }
 

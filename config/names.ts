@@ -124,6 +124,11 @@ export function restoreJobName({ name }: Pick<EtcdSpec, "name">): string {
   return `${name}-restore`;
 }
 
+/** The Job that reads the volume of a stopped member. */
+export function readerJobName(member: string): string {
+  return `${member}-read`;
+}
+
 /**
  * The PVCs that stage data for the first member. The second PVC allows another attempt while the first holds the only
  * copy.

@@ -49,7 +49,7 @@ export function backupContainers(
       // If no member responds, `snapshot save` would wait until the pod's deadline.
       etcdctl("connect", "endpoint", "status", ...PATIENCE),
       etcdctl("save", "snapshot", "save", UNVERIFIED),
-      verification(spec, UNVERIFIED),
+      verification(spec),
     ],
     containers: [
       shellContainer(spec, backup, volume ? "keep" : "upload", keepScript(spec, backup, keptAs), {
@@ -60,10 +60,10 @@ export function backupContainers(
 }
 
 /** Fails if the structure of the database is damaged. */
-function verification(spec: MemberSpec, file: string): core.v1.Container {
+export function verification(spec: MemberSpec): core.v1.Container {
   return backupContainer(spec, "verify", spec.image, {
     command: ["/usr/local/bin/etcdutl"],
-    args: ["snapshot", "status", file, "--write-out=json"],
+    args: ["snapshot", "status", UNVERIFIED, "--write-out=json"],
   });
 }
 

@@ -17,6 +17,12 @@ export const CHECKSUM = [
   '  { rm -f "$file"; echo "the checksum of the new snapshot is wrong"; exit 1; }',
 ];
 
+/** Turns the database in `$file` into a snapshot. Only octal escapes work in the `printf` of every shell. */
+export const APPEND_CHECKSUM = [
+  `bytes=$(sha256sum < "$file" | cut -c1-64 | sed 's/../0x& /g')`,
+  'printf "$(printf \'\\\\%03o\' $bytes)" >> "$file"',
+];
+
 /**
  * Stores a snapshot if its checksum matches, and deletes old snapshots. With `name`, the snapshot is exempt from
  * retention and nothing is deleted.

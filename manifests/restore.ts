@@ -17,12 +17,19 @@ export const DATABASE = "member/snap/db";
 
 /** A restore Job. `task` identifies its work, and is set on both the Job and its pod. */
 export class RestoreJob extends ApiObject {
-  constructor(scope: Construct, id: string, spec: MemberSpec, task: string, parts: PodParts) {
+  constructor(
+    scope: Construct,
+    id: string,
+    spec: MemberSpec,
+    task: string,
+    parts: PodParts,
+    name = restoreJobName(spec),
+  ) {
     const annotations = { [SNAPSHOT_FOR]: task };
     super(scope, id, {
       apiVersion: "batch/v1",
       kind: "Job",
-      metadata: { name: restoreJobName(spec), namespace: spec.namespace, labels: labels(spec, "backup"), annotations },
+      metadata: { name, namespace: spec.namespace, labels: labels(spec, "backup"), annotations },
       spec: {
         ...backupJobSpec(spec, {
           ...memberPlacement(spec),

@@ -74,6 +74,7 @@ export function programExit(code: number, reason: string): ProgramExit {
     /quota exceeded|permission denied|read-only file system|out of memory|cannot allocate/.test(reason)
   )
     return { ...exit, cause: "surroundings" };
+  if (exitCause(reason) === "not-joined") return { ...exit, cause: "no-log" };
   if (reason.includes("expected sha256")) return { ...exit, cause: "wrong-checksum" };
   return reason.includes("missing hash") ? { ...exit, cause: "no-checksum" } : exit;
 }

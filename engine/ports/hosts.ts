@@ -139,8 +139,11 @@ export interface ProgramExit {
   code: number;
   /** Human-readable. */
   reason: string;
-  /** `surroundings`: the program was killed, never ran, or lacked memory, quota or access to its files. */
-  cause?: "no-space" | "surroundings" | "wrong-checksum" | "no-checksum";
+  /**
+   * `surroundings`: the program was killed, never ran, or lacked memory, quota or access to its files.
+   * `no-log`: etcd has found no write-ahead log.
+   */
+  cause?: "no-space" | "surroundings" | "wrong-checksum" | "no-checksum" | "no-log";
 }
 
 /** The equivalent of the Jobs on Kubernetes. A call that runs one of etcd's tools blocks until the tool exits. */
@@ -155,6 +158,10 @@ export interface SnapshotsPort {
   schedule(host: string, files: HostFile[]): Promise<void>;
   /** Returns the failure if the data was rejected. Otherwise starts an etcd, addressed as the pod `trialPod(host)`. */
   startTrial(trial: HostTrial): Promise<ProgramExit | undefined>;
+  /** Starts an etcd without client and peer ports on the data of the host's stopped member. It counts as a test restore. */
+  startReader(host: string): Promise<void>;
+  /** Stores the database of the host's stopped member as a snapshot. */
+  saveData(host: string, directory: string, snapshot: string): Promise<void>;
   trialPod(host: string): string;
   /** Undefined while the test restore's etcd is running. */
   trialExit(host: string): Promise<ProgramExit | undefined>;

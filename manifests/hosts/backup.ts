@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { type BackupSpec, CLIENT_PORT, calendarOf, clientAddress, type EtcdSpec, type HostsSpec } from "../../config";
-import { CHECKSUM, IN_VOLUME } from "../backup-scripts";
+import { APPEND_CHECKSUM, CHECKSUM, IN_VOLUME } from "../backup-scripts";
+import { DATABASE } from "../restore";
 import { namesWithSuffix, retentionLines } from "../snapshot-retention";
 import { type HostFile, layoutOf, metricsAddress, toolPath } from "./layout";
 import { quote, shellScript } from "./script";
@@ -92,6 +93,21 @@ export function snapshotScript(
     'echo "saved $new"',
     ...(keptAs === undefined ? retention : []),
   ]);
+}
+
+/** Stores the database of the host's stopped member as the snapshot `name`. */
+export function databaseSnapshotLines(hosts: HostsSpec, directory: string, name: string): string[] {
+  return [
+    `mkdir -p ${quote(directory)}`,
+    `cd ${quote(directory)}`,
+    `new=${quote(name)}; file="$new.unverified"`,
+    `trap 'rm -f "$file"' EXIT; trap 'exit 1' TERM`,
+    `cp ${quote(`${hosts.dataDir}/${DATABASE}`)} "$file"`,
+    ...APPEND_CHECKSUM,
+    `${quote(toolPath(hosts, "etcdutl"))} snapshot status "$file" >/dev/null`,
+    IN_VOLUME.store,
+    'sync "$new" .',
+  ];
 }
 
 /** Read from the member's unit file, so that it is correct at every stage of a TLS change. */

@@ -1,4 +1,4 @@
-export { backupFiles, backupUnits, SNAPSHOT_SECONDS, snapshotScript } from "./backup";
+export { backupFiles, backupUnits, databaseSnapshotLines, SNAPSHOT_SECONDS, snapshotScript } from "./backup";
 export { cloudInit, smallCloudInit } from "./cloud-init";
 export { DEFINES_PROCESS, dropInOf, filesOfUnit, logFileOf, ownDropIns } from "./drop-ins";
 export { foundingService } from "./founding";
@@ -7,6 +7,6 @@ export { filesOf, type HostMaterial, installScript, renderInstalled } from "./in
 export * from "./layout";
 export { removalCommand } from "./removal";
 export { makeFolder, makeUser, PUT, putFile, quote, shellScript } from "./script";
-export { TRIAL_PORT_OFFSET, trialFiles, trialPlace, trialService } from "./trial";
+export { readerUnit, TRIAL_PORT_OFFSET, trialFiles, trialPlace, trialService } from "./trial";
 export { annotationsIn, environmentOf, flagsIn, hostFlags, isSameUnit, OPEN_FILES } from "./unit";
 export { listenersIn, placeIn, type UnitPlace } from "./unit-place";

@@ -1,9 +1,12 @@
 import type { HostSpec, HostsSpec } from "../../config";
+import { readerFlags } from "../stopped-volume";
 import { type TrialPlace, trialFlags } from "../trial";
 import { type HostFile, layoutOf, metricsAddress } from "./layout";
 
 /** The trial etcd runs next to the member, on loopback. */
 export const TRIAL_PORT_OFFSET = 10;
+
+const OF_ROOT = { mode: "0644", owner: "root:root" };
 
 export function trialService({ service }: HostsSpec): string {
   return `${service}-trial.service`;
@@ -21,9 +24,19 @@ export function trialPlace(hosts: HostsSpec, host: HostSpec, copy: string): Tria
   };
 }
 
-/** The trial's unit file, and the CA of its only client. The unit is not restarted after a failure or at boot. */
+/** The trial's unit file, and the CA of its only client. */
 export function trialFiles(hosts: HostsSpec, place: TrialPlace, clientCa: string): HostFile[] {
-  const own = { mode: "0644", owner: "root:root" };
+  return [{ path: place.caFile, ...OF_ROOT, content: clientCa }, trialUnit(hosts, trialFlags(place))];
+}
+
+/** A reader takes the place of the trial, and runs on the data of the host's stopped member. */
+export function readerUnit(hosts: HostsSpec, host: HostSpec): HostFile {
+  const place = { dataDir: hosts.dataDir, address: metricsAddress(host), portOffset: TRIAL_PORT_OFFSET };
+  return trialUnit(hosts, readerFlags(host.name, place));
+}
+
+/** The unit is not restarted after a failure or at boot. */
+function trialUnit(hosts: HostsSpec, flags: string[]): HostFile {
   const unit = [
     "[Unit]",
     `Description=trial of data for ${hosts.service}.service`,
@@ -31,11 +44,8 @@ export function trialFiles(hosts: HostsSpec, place: TrialPlace, clientCa: string
     `User=${hosts.user}`,
     // A stack trace would push the panic message out of the log excerpt.
     "Environment=GOTRACEBACK=none",
-    `ExecStart=${[hosts.binary, ...trialFlags(place)].join(" ")}`,
+    `ExecStart=${[hosts.binary, ...flags].join(" ")}`,
     "NoNewPrivileges=true",
   ];
-  return [
-    { path: place.caFile, ...own, content: clientCa },
-    { path: `/etc/systemd/system/${trialService(hosts)}`, ...own, content: unit.join("\n") },
-  ];
+  return { path: `/etc/systemd/system/${trialService(hosts)}`, ...OF_ROOT, content: unit.join("\n") };
 }

@@ -2,6 +2,7 @@ import type { HostsSpec } from "../../../config";
 import {
   backupUnits,
   DATABASE,
+  databaseSnapshotLines,
   type HostFile,
   layoutOf,
   PUT,
@@ -109,6 +110,23 @@ export function trialScript(hosts: HostsSpec, from: HostTrial["from"], place: Tr
     "systemctl daemon-reload",
     `systemctl restart ${quote(trialService(hosts))} 8<&-`,
   ]);
+}
+
+/** The reader runs the members' binary if the host has it, because the config's may be of another minor release. */
+export function readerScript(hosts: HostsSpec, unit: HostFile): string {
+  return shellScript([
+    ...PUT,
+    ...lockData(hosts),
+    ...putFile(unit),
+    `own=$(sed -n 's/^ExecStart=\\([^ ]*\\).*/\\1/p' ${quote(layoutOf(hosts).nextUnit)} 2>/dev/null || true)`,
+    `if [ -x "$own" ]; then sed -i "s|^ExecStart=[^ ]*|ExecStart=$own|" ${quote(unit.path)}; fi`,
+    "systemctl daemon-reload",
+    `systemctl restart ${quote(trialService(hosts))} 8<&-`,
+  ]);
+}
+
+export function saveDataScript(hosts: HostsSpec, directory: string, name: string): string {
+  return shellScript([...lockData(hosts), ...databaseSnapshotLines(hosts, directory, name)]);
 }
 
 /** Prints nothing while the test restore's etcd is running. Otherwise prints the `code` and `reason` sections. */

@@ -1,13 +1,15 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type HostsAccess, type HostsSpec, keyName } from "../../../config";
-import { type HostFile, SNAPSHOT_SECONDS, type Tool, trialFiles, trialPlace } from "../../../manifests";
+import { type HostFile, readerUnit, SNAPSHOT_SECONDS, type Tool, trialFiles, trialPlace } from "../../../manifests";
 import type { HostTrial, ProgramExit, SnapshotsPort } from "../../ports";
 import { lastError, programExit } from "../exit-reason";
 import { expandHome } from "../home";
 import {
   endTrialScript,
   listScript,
+  readerScript,
+  saveDataScript,
   scheduleScript,
   toolsScript,
   trialExitScript,
@@ -64,6 +66,17 @@ export class HostSnapshots implements SnapshotsPort {
     const place = trialPlace(this.spec, host.place, into);
     const script = trialScript(this.spec, from, place, trialFiles(this.spec, place, clientCa));
     return exitIn(await host.ssh.run(script, TOOL_TIMEOUT_MS));
+  }
+
+  async startReader(name: string): Promise<void> {
+    const host = await this.having(name, []);
+    if (this.upload) await host.upload(this.upload);
+    await host.ssh.run(readerScript(this.spec, readerUnit(this.spec, host.place)), TOOL_TIMEOUT_MS);
+  }
+
+  async saveData(name: string, directory: string, snapshot: string): Promise<void> {
+    const { ssh } = await this.having(name, ["etcdutl"]);
+    await ssh.run(saveDataScript(this.spec, directory, snapshot), TOOL_TIMEOUT_MS);
   }
 
   trialPod(name: string): string {

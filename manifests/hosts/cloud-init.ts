@@ -1,3 +1,5 @@
+import { gunzipSync } from "node:zlib";
+
 /** EC2's user data limit, in bytes. */
 const LIMIT = 16 * 1024;
 
@@ -13,6 +15,20 @@ export function smallCloudInit(script: string): string {
   // The output of Node's zlib varies by version and CPU, and changed user data replaces a machine.
   const { gzipSync } = require("fflate") as typeof import("fflate");
   return running(Buffer.from(gzipSync(Buffer.from(script), { level: 9, mtime: 0 })), "gz+b64");
+}
+
+const CLOUD_INIT =
+  /#cloud-config\nwrite_files:\n {2}- path: \/run\/pulumi-etcd-install.sh\n.*\n {4}encoding: (\S+)\n {4}content: (\S+)\n/g;
+
+/** The user data of this package that is part of a text, with the script that it runs. */
+export function cloudInitsIn(text: string): { cloudInit: string; script: string }[] {
+  return [...text.matchAll(CLOUD_INIT)].map(([, encoding, base64]) => {
+    const content = Buffer.from(base64!, "base64");
+    return {
+      cloudInit: running(content, encoding!),
+      script: String(encoding === "b64" ? content : gunzipSync(content)),
+    };
+  });
 }
 
 function running(content: Buffer, encoding: string): string {

@@ -10,7 +10,13 @@ export function foundingService({ service }: HostsSpec): string {
   return `${service}-founding.service`;
 }
 
-export function foundingFiles(spec: EtcdSpec, ordinal: number, trustRevision: string | undefined): HostFile[] {
+/** `listens`: whether a call from a running cluster also prevents the founding. See `STRANGER`. */
+export function foundingFiles(
+  spec: EtcdSpec,
+  ordinal: number,
+  trustRevision: string | undefined,
+  listens: boolean,
+): HostFile[] {
   const hosts = spec.hosts!;
   const script = `${layoutOf(hosts).state}/founding.sh`;
   const own = { mode: "0644", owner: "root:root" };
@@ -28,7 +34,7 @@ export function foundingFiles(spec: EtcdSpec, ordinal: number, trustRevision: st
     "WantedBy=multi-user.target",
   ];
   return [
-    { path: script, ...own, content: foundingScript(spec, ordinal, trustRevision) },
+    { path: script, ...own, content: foundingScript(spec, ordinal, trustRevision, listens) },
     { path: `/etc/systemd/system/${foundingService(hosts)}`, ...own, content: unit.join("\n") },
   ];
 }
@@ -55,14 +61,30 @@ function rollCall(spec: EtcdSpec, ordinal: number, trustRevision: string | undef
   return ["chroot", `--userspec=${user}:${user}`, "/", binary, ...flags].map(quote).join(" ");
 }
 
+/**
+ * What the roll call logs if a member of another cluster calls it. Members call a lost peer several times a second, so
+ * this reveals hosts that have joined since the script was made, and that it does not list.
+ */
+const STRANGER = "cluster ID mismatch|rejected connection.*(certificate|TLS handshake)";
+
+const AWAIT_UPDATE = [
+  'if [ "$strangers" != 0 ]; then',
+  'echo "a member of a running cluster has called this host. Replace this member, or run pulumi up"',
+  "while is_new; do sleep 1; done",
+  "fi",
+];
+
 /** The wait also ends if an update or a person writes bootstrap.env. */
-function foundingScript(spec: EtcdSpec, ordinal: number, trustRevision: string | undefined): string {
+function foundingScript(spec: EtcdSpec, ordinal: number, trustRevision: string | undefined, listens: boolean): string {
   const hosts = spec.hosts!;
   const { bootstrap, log } = layoutOf(hosts);
   const service = quote(`${hosts.service}.service`);
   const closed = bootstrapFile(hosts, closedBootstrap(spec));
   // This script is a here-document itself.
   const write = (file: HostFile): string[] => putFileUntil("BOOTSTRAP_END", file);
+  const orStranger = listens ? `|${STRANGER}` : "";
+  // After the election, the hosts of this roll call start their members, which are strangers too.
+  const heard = spec.replicas === 1 ? 'cat "$room/said"' : `sed '/elected leader/q' "$room/said"`;
   return shellScript([
     ...PUT,
     `has_data() { ls ${quote(log)}/*.wal >/dev/null 2>&1; }`,
@@ -76,18 +98,20 @@ function foundingScript(spec: EtcdSpec, ordinal: number, trustRevision: string |
     "room=$(mktemp -d /var/tmp/etcd-roll-call.XXXXXX)",
     'chmod 0711 "$room"; mkfifo "$room/log"; mkdir "$room/data"',
     `chown ${quote(hosts.user)} "$room/data"`,
-    'grep --line-buffered -E "elected leader|fatal" <"$room/log" >"$room/said" &',
+    `grep --line-buffered -E "elected leader|fatal${orStranger}" <"$room/log" >"$room/said" &`,
     `${rollCall(spec, ordinal, trustRevision)} --data-dir="$room/data" >"$room/log" 2>&1 &`,
     "call=$!",
     'end_call() { kill -9 "$call" 2>/dev/null || true; wait; rm -rf "$room"; }',
     "trap end_call EXIT; trap exit TERM",
-    'while is_new && ! grep -qs "elected leader" "$room/said"; do',
+    `while is_new && ! grep -qs${listens ? "E" : ""} "elected leader${orStranger}" "$room/said"; do`,
     '  kill -0 "$call" 2>/dev/null || { cat "$room/said" >&2; exit 1; }',
     "  sleep 1",
     "done",
     // Give the other hosts time to see the leader.
     "if is_new; then sleep 3; fi",
+    ...(listens ? [`strangers=$(${heard} | grep -cE "${STRANGER}" || true)`] : []),
     "end_call; trap - EXIT TERM",
+    ...(listens ? AWAIT_UPDATE : []),
     "fi",
     "if is_new; then",
     ...write(bootstrapFile(hosts, openBootstrap(spec, finalStage(spec).peer))),

@@ -50,11 +50,35 @@ function materialFiles(spec: EtcdSpec, { ca, leaves }: HostMaterial): HostFile[]
 }
 
 /**
- * A shell script that installs a member on its host, for hosts without SSH. It can run repeatedly. In a cluster of
- * several members it refuses to change the settings of an installed member, because members must be restarted one at a
- * time.
+ * A shell script that installs a member on a new host. A machine keeps it as user data for good, so it may run when its
+ * settings and certificates are long out of date. It therefore changes nothing on a host whose member was set up before.
  *
- * With TLS the script contains private keys. It is used as user data, so changing its text may replace machines.
+ * With TLS the script contains private keys.
+ *
+ * @param rollCall whether the member starts without data only if no cluster exists
+ */
+export function firstBootScript(
+  spec: EtcdSpec,
+  ordinal: number,
+  material?: HostMaterial,
+  owner?: string,
+  rollCall = true,
+): string {
+  const hosts = spec.hosts!;
+  const done = `${memberName(spec, ordinal)} is already installed: change it with pulumi up`;
+  return shellScript([
+    ...beginning(spec, ordinal),
+    `if [ -e ${quote(layoutOf(hosts).bootstrap)} ]; then echo ${quote(done)}; exit 0; fi`,
+    ...installFiles(spec, ordinal, material, owner),
+    ...(rollCall
+      ? startFounding(spec, ordinal, material, true)
+      : [...putBootstrap(spec), ...start(`${hosts.service}.service`)]),
+  ]);
+}
+
+/**
+ * The script of releases up to 0.7.0, whose stacks did not store it. Their machines have it as user data, so a change of
+ * its text replaces them.
  *
  * @param rollCall whether the member starts without data only if all other hosts confirm that they have none
  * @param enablesFirst whether a single member is enabled before the reload. Scripts of 0.3.0 and earlier do it afterwards.
@@ -67,15 +91,39 @@ export function installScript(
   rollCall = true,
   enablesFirst = false,
 ): string {
-  const hosts = spec.hosts!;
-  const files = filesOf(spec, ordinal, material, owner);
-  const service = `${hosts.service}.service`;
-  const folders = [...new Set(spec.tls?.certificates.map(({ secretName }) => secretName))];
+  const service = `${spec.hosts!.service}.service`;
   return shellScript([
-    `# Installs the etcd member ${memberName(spec, ordinal)} of ${spec.name} as the systemd service ${service}.`,
+    ...beginning(spec, ordinal),
+    ...installFiles(spec, ordinal, material, owner),
+    ...(rollCall && spec.replicas > 1
+      ? startAfterRollCall(spec, ordinal, material)
+      : [...putBootstrap(spec), ...(spec.replicas === 1 ? restart(service, enablesFirst) : start(service))]),
+  ]);
+}
+
+/** Matches a whole script. The scripts that it writes to the host end in the same way, but within a here-document. */
+const SCRIPT =
+  /#!\/bin\/sh\nset -eu\numask 077\nmain\(\) \{\n# Installs the etcd member (\S+) of .*?\n\}\nmain <\/dev\/null\n(?!PULUMI_ETCD_END)/gs;
+
+/** The install scripts that are part of a text. */
+export function installScriptsIn(text: string): { member: string; script: string }[] {
+  return [...text.matchAll(SCRIPT)].map(([script, member]) => ({ member: member!, script }));
+}
+
+function beginning(spec: EtcdSpec, ordinal: number): string[] {
+  return [
+    `# Installs the etcd member ${memberName(spec, ordinal)} of ${spec.name} as the systemd service ${spec.hosts!.service}.service.`,
     ...PUT,
     'stop() { echo "$1" >&2; exit 1; }',
     '[ "$(id -u)" = 0 ] || stop "must run as root"',
+  ];
+}
+
+function installFiles(spec: EtcdSpec, ordinal: number, material?: HostMaterial, owner?: string): string[] {
+  const hosts = spec.hosts!;
+  const files = filesOf(spec, ordinal, material, owner);
+  const folders = [...new Set(spec.tls?.certificates.map(({ secretName }) => secretName))];
+  return [
     `[ -x ${quote(hosts.binary)} ] || stop ${quote(`etcd is not installed at ${hosts.binary}: install it there first`)}`,
     refuseForeignService(hosts),
     ...refuseOtherSettings(spec, ordinal, files),
@@ -83,10 +131,7 @@ export function installScript(
     ...foldersOf(hosts).flatMap(makeFolder),
     ...folders.flatMap((name) => makeFolder(leafFolder(hosts, name))),
     ...files.flatMap(putFile),
-    ...(rollCall && spec.replicas > 1
-      ? startAfterRollCall(spec, ordinal, material)
-      : [...putBootstrap(spec), ...(spec.replicas === 1 ? restart(service, enablesFirst) : start(service))]),
-  ]);
+  ];
 }
 
 /** The first member starts only when a quorum runs, so the script must not wait for it. */
@@ -114,10 +159,22 @@ function startAfterRollCall(spec: EtcdSpec, ordinal: number, material: HostMater
     `if [ -e ${quote(layoutOf(hosts).bootstrap)} ]; then`,
     ...start(`${hosts.service}.service`),
     "else",
-    ...foundingFiles(spec, ordinal, material && trustRevision(material.ca)).flatMap(putFile),
-    ...start(foundingService(hosts)),
-    `echo ${quote(`the member starts when all hosts have run their scripts, unless one has data: journalctl -u ${foundingService(hosts)}`)}`,
+    ...startFounding(spec, ordinal, material, false),
     "fi",
+  ];
+}
+
+function startFounding(
+  spec: EtcdSpec,
+  ordinal: number,
+  material: HostMaterial | undefined,
+  listens: boolean,
+): string[] {
+  const service = foundingService(spec.hosts!);
+  return [
+    ...foundingFiles(spec, ordinal, material && trustRevision(material.ca), listens).flatMap(putFile),
+    ...start(service),
+    `echo ${quote(`the member starts when all hosts have run their scripts, unless one has data: journalctl -u ${service}`)}`,
   ];
 }
 

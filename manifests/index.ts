@@ -1,5 +1,12 @@
 import { App, Chart } from "cdk8s";
-import { type BackupSpec, type EtcdSpec, type IssuerSpec, type LeafSpec, ownCertificates } from "../config";
+import {
+  type BackupSpec,
+  type EtcdSpec,
+  type IssuerSpec,
+  type LeafSpec,
+  ownCertificates,
+  readerJobName,
+} from "../config";
 import { OWNER } from "./annotations";
 import { BackupClaim, BackupCronJob, BackupJob, BindingJob, type SingleBackup } from "./backup";
 import { type Bootstrap, BootstrapMap } from "./bootstrap";
@@ -16,6 +23,7 @@ import { RestoreJob, type WriteTask, writePod } from "./restore";
 import { addRestoreByHand, type RestoreByHand } from "./restore-by-hand";
 import { MemberRules } from "./rules";
 import { ClientService, HeadlessService, MemberService, PeerService } from "./services";
+import { readerPod, type SaveTask, type StoppedVolume, savePod } from "./stopped-volume";
 import { type TrialTask, trialPod } from "./trial";
 import { TrustBundle } from "./trust-bundle";
 import type { KubeObject, MemberSpec, MemberTemplate, WorkloadOptions } from "./types";
@@ -63,6 +71,7 @@ export { PROMETHEUS_RULE } from "./rules";
 export { DEFAULT_USER, podSecurity } from "./security";
 export { SNAPSHOT_IN_USE } from "./snapshot-retention";
 export * from "./stages";
+export type { StoppedVolume } from "./stopped-volume";
 export { TRIAL_HOST, type TrialPlace, type TrialSource, trialMember } from "./trial";
 export { memberBundleKey, normalizeTrust, TRUST_BUNDLE_KEY, trustRevision } from "./trust-bundle";
 export * from "./types";
@@ -157,6 +166,17 @@ export function renderRestoreByHand(spec: EtcdSpec, task: RestoreByHand): KubeOb
 /** The Job that restores data alongside the members, and runs a trial etcd on it. */
 export function renderTrialJob(spec: MemberSpec, task: TrialTask): KubeObject {
   return synthesizeOne(spec, (scope) => new RestoreJob(scope, "trial-job", spec, task.id, trialPod(spec, task)));
+}
+
+/** The Job that reads the volume of a stopped member. */
+export function renderReaderJob(spec: MemberSpec, volume: StoppedVolume): KubeObject {
+  const [pod, name] = [readerPod(spec, volume), readerJobName(volume.name)];
+  return synthesizeOne(spec, (scope) => new RestoreJob(scope, "reader-job", spec, volume.claim, pod, name));
+}
+
+/** The Job that saves the data of a stopped member as a snapshot. */
+export function renderSaveJob(spec: MemberSpec, task: SaveTask): KubeObject {
+  return synthesizeOne(spec, (scope) => new RestoreJob(scope, "save-job", spec, task.keptAs, savePod(spec, task)));
 }
 
 /** The Job that writes the data of the first member. */

@@ -165,8 +165,12 @@ export interface PublicStatus {
   alarm?: string;
   /** Number of log entries that the member has applied. A higher number means newer data. */
   applied: number;
+  /** The last log entry that the member knows to be committed. 0 until its Raft state has changed since it started. */
+  committed?: number;
   /** The revision of the member's data. */
   revision?: number;
+  /** Rises with each change of users and roles. */
+  authRevision?: number;
   activity?: Activity | undefined;
 }
 

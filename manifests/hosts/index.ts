@@ -1,9 +1,16 @@
 export { backupFiles, backupUnits, databaseSnapshotLines, SNAPSHOT_SECONDS, snapshotScript } from "./backup";
-export { cloudInit, smallCloudInit } from "./cloud-init";
+export { cloudInit, cloudInitsIn, smallCloudInit } from "./cloud-init";
 export { DEFINES_PROCESS, dropInOf, filesOfUnit, logFileOf, ownDropIns } from "./drop-ins";
 export { foundingService } from "./founding";
 export { type HostSet, renderHostSet } from "./host-set";
-export { filesOf, type HostMaterial, installScript, renderInstalled } from "./install";
+export {
+  filesOf,
+  firstBootScript,
+  type HostMaterial,
+  installScript,
+  installScriptsIn,
+  renderInstalled,
+} from "./install";
 export * from "./layout";
 export { removalCommand } from "./removal";
 export { makeFolder, makeUser, PUT, putFile, quote, shellScript } from "./script";

@@ -1,11 +1,13 @@
 import type { KubeObject } from "../manifests";
 
-/* Adjustments to our YAML for Argo CD and Flux. None of them changes a member's pod. */
+/* Adjustments to our YAML for Argo CD, Flux and Helm. None of them changes a member's pod. */
+
+const SYNC_OPTIONS = "argocd.argoproj.io/sync-options";
 
 /** With these annotations, neither tool prunes an object that is not in the repository. */
 export const NOT_PRUNED = {
   "argocd.argoproj.io/compare-options": "IgnoreExtraneous",
-  "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
+  [SYNC_OPTIONS]: "Prune=false,Delete=false",
   "kustomize.toolkit.fluxcd.io/prune": "disabled",
 };
 
@@ -14,6 +16,20 @@ export function annotated<T extends KubeObject>(object: T, annotations: Record<s
     ...object,
     metadata: { ...object.metadata, annotations: { ...object.metadata.annotations, ...annotations } },
   };
+}
+
+/**
+ * Keeps Argo CD, Flux and Helm from deleting the volumes, the snapshots or a CA's key when the object leaves the
+ * repository. With `--enable-certificate-owner-ref`, cert-manager deletes the key together with its Certificate.
+ */
+export function keptIfIrreplaceable(object: KubeObject): KubeObject {
+  const { kind, metadata, spec } = object;
+  const isCa = kind === "Certificate" && (spec as { isCA?: boolean }).isCA === true;
+  if (!isCa && kind !== "Namespace" && kind !== "PersistentVolumeClaim") return object;
+  const given = metadata.annotations?.[SYNC_OPTIONS]?.split(",") ?? [];
+  const others = given.filter((option) => !/^\s*(Prune|Delete)=/.test(option));
+  const options = [...others, NOT_PRUNED[SYNC_OPTIONS]].join(",");
+  return annotated(object, { ...NOT_PRUNED, [SYNC_OPTIONS]: options, "helm.sh/resource-policy": "keep" });
 }
 
 export function forAppliers(object: KubeObject): KubeObject {

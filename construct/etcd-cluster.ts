@@ -11,11 +11,10 @@ import type { ClusterWarning, MissingObject } from "./types";
 export interface EtcdClusterProps extends Unwrap<Omit<EtcdClusterArgs, "protect" | "adopt">> {
   /**
    * Path of the cluster's lock file, such as `etcd.lock.json`. The objects are rendered from this file, so changed
-   * props reach the cluster only through `pulumi-etcd-update`. If set, `namespace` defaults to the chart's namespace.
-   * See docs/gitops.md.
+   * props reach the cluster only through `pulumi-etcd-update`. `namespace` defaults to the chart's namespace. See docs/gitops.md.
    */
-  lock?: string | undefined;
-  /** The CA certificates that members and clients trust, PEM. With `lock`, they are needed only to create the lock file. */
+  lock: string;
+  /** The CA certificates that members and clients trust, PEM. They are needed only to create the lock file. */
   ca?: string | undefined;
   /**
    * Creates the lock file, and lets members without data form a new cluster. Remove it once all members are running,
@@ -26,7 +25,7 @@ export interface EtcdClusterProps extends Unwrap<Omit<EtcdClusterArgs, "protect"
   validate?: boolean | undefined;
 }
 
-/** An etcd cluster for a cdk8s app. Set `lock`, and change the running cluster with `pulumi-etcd-update`: see docs/gitops.md. */
+/** An etcd cluster for a cdk8s app. Change the running cluster with `pulumi-etcd-update`: see docs/gitops.md. */
 export class EtcdCluster extends Construct {
   /** All objects, in an order in which they can be applied. Each is a child with the id `<kind>-<name>`, such as `Service-etcd`. */
   readonly objects: ApiObject[];
@@ -51,10 +50,10 @@ export class EtcdCluster extends Construct {
   readonly warnings: ClusterWarning[];
 
   /** @throws ConfigError listing every invalid key, or another error if the lock file is missing or damaged. */
-  constructor(scope: Construct, id: string, props: EtcdClusterProps = {}) {
+  constructor(scope: Construct, id: string, props: EtcdClusterProps) {
     super(scope, id);
     const { objects, missing, outputs, warnings } = withTerms(CDK8S_TERMS, () => {
-      const rendered = renderProps(props, Chart.of(this).namespace);
+      const rendered = renderProps(props ?? {}, Chart.of(this).namespace);
       for (const notice of rendered.notices) console.warn(`${this.node.path}: ${describeProblem(notice)}`);
       return rendered;
     });

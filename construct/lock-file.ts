@@ -71,7 +71,13 @@ function parsed(path: string): Record<string, unknown> {
 /** Writes atomically, so a killed process leaves either the old file or the new one. */
 export function writeLock(path: string, lock: Lock): void {
   const content = { note: NOTE, format: FORMAT, digest: digestOf(lock), ...lock };
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(`${path}.tmp`, `${JSON.stringify(content, undefined, 2)}\n`);
-  renameSync(`${path}.tmp`, path);
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(`${path}.tmp`, `${JSON.stringify(content, undefined, 2)}\n`);
+    renameSync(`${path}.tmp`, path);
+  } catch (error) {
+    const fix =
+      "Correct its path or its permissions. In a test, use a temporary directory: see docs/gitops.md#test-a-chart";
+    throw new LockFileError(path, `cannot be written (${(error as Error).message})`, fix);
+  }
 }

@@ -2,8 +2,16 @@ import { createHash, randomUUID } from "node:crypto";
 import { bootstrapName, type EtcdSpec } from "../config";
 import { type CertificateSecret, type Request, withDestructive } from "../engine";
 import { type KubeObject, renderBackupBinding, TLS_SETTINGS } from "../manifests";
-import { annotated, NOT_PRUNED } from "./appliers";
-import { asYaml, type Outputs, renderSettled, settledObjects } from "./objects";
+import { annotated, keptIfIrreplaceable, NOT_PRUNED } from "./appliers";
+import {
+  asYaml,
+  type FirstConfig,
+  firstObjects,
+  firstWorkload,
+  hasCaInSecrets,
+  type Outputs,
+  outputsOf,
+} from "./objects";
 
 /** The content of a lock file: one cluster's objects, at the stage that its members can currently work with. */
 export interface Lock {
@@ -40,7 +48,9 @@ export function digestOf(value: unknown): string {
  */
 export function markedObjects(lock: Lock): KubeObject[] {
   return lock.objects.map((object) =>
-    annotated(object, { [LOCKED]: `${lock.id}/${digestOf(isBootstrap(object, lock.spec) ? lock : object)}` }),
+    annotated(keptIfIrreplaceable(object), {
+      [LOCKED]: `${lock.id}/${digestOf(isBootstrap(object, lock.spec) ? lock : object)}`,
+    }),
   );
 }
 
@@ -87,7 +97,7 @@ export function forLock(rendered: KubeObject): KubeObject {
   const object = asYaml(rendered);
   const tls = rendered.metadata.annotations?.[TLS_SETTINGS];
   if (tls !== undefined) return annotated(object, { [TLS_SETTINGS]: tls });
-  // Never prune these: they hold the data and the snapshots.
+  // Existing lock files have these annotations, and without them each would need an update.
   if (object.kind === "Namespace" || object.kind === "PersistentVolumeClaim") return annotated(object, NOT_PRUNED);
   if (object.kind !== "Certificate") return object;
   // Protect the Secret: Argo CD 2 claims every object whose app.kubernetes.io/instance label matches the Application.
@@ -96,18 +106,21 @@ export function forLock(rendered: KubeObject): KubeObject {
   return { ...object, spec: { ...spec, secretTemplate } };
 }
 
-/** The lock of a cluster that no update has changed yet. Its members have the same template as without a lock. */
-export function firstLock(spec: EtcdSpec, trusted: string | undefined): Lock {
-  const { objects, outputs } = renderSettled(spec, trusted, false);
-  const { annotations = {} } = settledObjects(spec, trusted).workload.metadata;
-  const locked = objects.map((each) => forLock(each.kind === spec.workload.kind ? annotated(each, annotations) : each));
-  return { id: randomUUID().slice(0, 8), serial: 0, spec, outputs, objects: locked };
+/** The lock of a cluster that no update has changed yet. */
+export function firstLock(first: FirstConfig): Lock {
+  const { spec } = first;
+  const { annotations = {} } = firstWorkload(first).metadata;
+  const objects = firstObjects(first).map((each) =>
+    forLock(each.kind === spec.workload.kind ? annotated(each, annotations) : each),
+  );
+  const outputs = outputsOf(spec, spec.tls !== undefined && !hasCaInSecrets(first));
+  return { id: randomUUID().slice(0, 8), serial: 0, spec, outputs, objects };
 }
 
 /** The lock of a new cluster. A snapshot in the config is left to the first update, so it must not count as restored. */
 export function newLock(wanted: EtcdSpec, trusted: string | undefined): Lock {
   const { restore: _, ...backup } = wanted.backup ?? {};
   const spec = wanted.backup ? ({ ...wanted, backup } as EtcdSpec) : wanted;
-  const lock = firstLock(spec, trusted);
+  const lock = firstLock({ spec, trusted });
   return { ...lock, objects: [...lock.objects, ...renderBackupBinding(spec).map(forLock)] };
 }

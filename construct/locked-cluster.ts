@@ -6,14 +6,14 @@ import {
   type ParsedConfig,
   parseSpec,
   problem,
+  same,
   trustBundleName,
-  withStatelessVersion,
 } from "../config";
-import { finalStage, openBootstrap } from "../manifests";
+import { finalStage, type KubeObject, openBootstrap } from "../manifests";
 import { validateKubernetesFields } from "./kubernetes-fields";
-import { digestOf, isBootstrap, issuedSecrets, type Lock, markedObjects, newLock } from "./lock";
+import { isBootstrap, issuedSecrets, type Lock, markedObjects, newLock } from "./lock";
 import { LockFileError, missingLock, readLock, writeLock } from "./lock-file";
-import { missingObjects, outputsOf, type Rendered, trustOf } from "./objects";
+import { missingObjects, outputsOf, trustOf } from "./objects";
 import type { MissingObject } from "./types";
 
 /** The definition of a cluster with a lock file, from a cdk8s app or a stack file. */
@@ -30,41 +30,52 @@ export interface LockedSource {
 /** An environment variable naming a file to which each construct appends its `LockedSource` as one line. */
 export const SOURCES_FILE = "PULUMI_ETCD_SOURCES";
 
-/** Parses the config. If it names no version, the `running` spec's version is kept; a `"new"` cluster gets the default. */
+/** Like `sourceConfig`, but also validates what only YAML requires. */
 export function wantedConfig(source: LockedSource, running: EtcdSpec | "new" | undefined): ParsedConfig {
-  const { config, chartNamespace: namespace } = source;
-  // Creating the chart's namespace is up to the app.
-  const inherits = config.namespace === undefined && namespace !== undefined;
-  const placed = inherits ? { ...config, namespace, createNamespace: config.createNamespace ?? false } : config;
-  const isPinned = config.version != null || config.image != null || running === "new";
-  const parsed = parseSpec(
-    isPinned ? placed : running ? { ...placed, version: running.version } : withStatelessVersion(placed),
-  );
+  const parsed = sourceConfig(source, running);
   if (source.validate) validateKubernetesFields(parsed.spec);
   const unsupported = [...unsupportedKeys(parsed.spec)];
   if (unsupported.length > 0) throw new ConfigError(unsupported);
   return parsed;
 }
 
+/** Parses the config. If it names no version, the `running` spec's version is kept. Throws `ConfigError`. */
+export function sourceConfig(source: LockedSource, running: EtcdSpec | "new" | undefined): ParsedConfig {
+  const { config, chartNamespace: namespace } = source;
+  // Creating the chart's namespace is up to the app.
+  const inherits = config.namespace === undefined && namespace !== undefined;
+  const placed = inherits ? { ...config, namespace, createNamespace: config.createNamespace ?? false } : config;
+  return parseSpec(typeof running === "object" ? withDefaultVersion(placed, running.version) : placed);
+}
+
+export function withDefaultVersion(
+  config: LockedSource["config"],
+  version: string | undefined,
+): LockedSource["config"] {
+  return config.version == null && config.image == null ? { ...config, version } : config;
+}
+
 function* unsupportedKeys({ tls, migrate }: EtcdSpec): Iterable<ConfigProblem> {
-  const rule = "is not supported with a lock file";
   if (tls?.ca)
     yield problem(
       "tls.ca",
       undefined,
-      `${rule}, which cannot keep a private key`,
-      `Use ${keyName("tls.issuer")}, or ${keyName("tls.secrets")}`,
+      "needs Pulumi, because a lock file cannot keep a private key",
+      `Replace it with ${keyName("tls.issuer")} or ${keyName("tls.secrets")}. For a running cluster, see docs/gitops.md#move-a-running-cluster-to-a-lock-file`,
     );
-  if (migrate) yield problem("migrate", undefined, rule, "Remove it, and move the data with a snapshot");
+  if (migrate) yield problem("migrate", undefined, "needs Pulumi", "Remove it, and move the data with a snapshot");
 }
 
-export interface LockedRendering extends Rendered, Pick<ParsedConfig, "spec" | "warnings"> {
+export interface LockedRendering extends Pick<ParsedConfig, "spec" | "warnings"> {
+  objects: KubeObject[];
+  missing: MissingObject[];
+  outputs: Lock["outputs"];
   /** What the user has to do about the lock file. */
   notices: ConfigProblem[];
 }
 
 /** Renders a cluster from its lock file, which is created for a new cluster. Throws `LockFileError` and `ConfigError`. */
-export function renderLocked(source: LockedSource, isNew: boolean): LockedRendering & { lock: Lock } {
+export function renderLocked(source: LockedSource, isNew: boolean): LockedRendering {
   const found = readLock(source.lock);
   if (!found && !isNew) throw missingLock(source.lock);
   const { spec, warnings } = wantedConfig(source, found?.spec ?? "new");
@@ -79,7 +90,7 @@ export function renderLocked(source: LockedSource, isNew: boolean): LockedRender
   );
   const missing = isFirst ? missingFrom(lock) : [];
   const notices = [...noticesOf(source, spec, found, isNew)];
-  return { lock, spec, warnings, notices, objects, missing, outputs: lockedOutputs(lock) };
+  return { spec, warnings, notices, objects, missing, outputs: lockedOutputs(lock) };
 }
 
 function missingFrom({ spec, objects }: Lock): MissingObject[] {
@@ -112,7 +123,7 @@ function* noticesOf(
   if (!lock) {
     const next = spec.backup?.restore ? ", apply, and run `npx pulumi-etcd-update`, which restores the snapshot" : "";
     yield problem("lock", source.lock, "was created for a new cluster", `Commit it${next}`);
-  } else if (digestOf(lock.spec) !== digestOf(spec)) {
+  } else if (!same(lock.spec, spec)) {
     const rule = "has a different config, so these objects do not contain your changes";
     yield problem("lock", source.lock, rule, "Run `npx pulumi-etcd-update`, which changes the running cluster");
   }

@@ -2,27 +2,28 @@ import {
   applicationSecrets,
   ConfigError,
   certificateOf,
-  certificateSource,
   type EtcdSpec,
   endpointsOf,
   httpEndpointsOf,
   ownCertificates,
+  ownIssuerOf,
   problem,
   roleOf,
   trustBundleName,
 } from "../config";
-import { certManagerObjects, finalWorkload } from "../engine";
 import {
   closedBootstrap,
   finalStage,
   type KubeObject,
   normalizeTrust,
-  openBootstrap,
+  offlinePodDefaults,
   POD_MONITOR,
   renderBackup,
   renderBackupClaim,
   renderBootstrap,
+  renderCertificates,
   renderDisruptionBudget,
+  renderIssuer,
   renderMemberServices,
   renderMonitoring,
   renderNamespace,
@@ -30,54 +31,53 @@ import {
   renderPeerServices,
   renderServices,
   renderTrustBundle,
+  renderWorkload,
+  trustRevision,
 } from "../manifests";
 import { forAppliers } from "./appliers";
 import type { MissingObject } from "./types";
 
-interface ChangingObjects {
-  workload: KubeObject;
-  trustBundle?: KubeObject | undefined;
-  certificates: KubeObject[];
+/** What the first lock of a cluster is rendered from. */
+export interface FirstConfig {
+  spec: EtcdSpec;
+  /** The trust bundle, PEM; absent if it is not known. */
+  trusted?: string | undefined;
+  /** False for running pods that lack the init container and the shutdown delay. Default: true. */
+  hasPodDefaults?: boolean | undefined;
 }
 
-/** The objects after an update to this spec. `trusted`: the CAs that members accept, PEM; absent if not known. */
-export function settledObjects(spec: EtcdSpec, trusted: string | undefined): ChangingObjects {
-  refusePause(spec);
-  return {
-    workload: finalWorkload(spec, trusted),
-    trustBundle: spec.tls && trusted !== undefined ? renderTrustBundle(spec, trusted) : undefined,
-    certificates: certManagerObjects(spec),
-  };
+/** The workload with the spec's final template, without an owner. */
+export function firstWorkload({ spec, trusted, hasPodDefaults = true }: FirstConfig): KubeObject {
+  const revision = spec.tls && trusted !== undefined ? { trustRevision: trustRevision(trusted) } : {};
+  const defaults = hasPodDefaults ? offlinePodDefaults(spec) : undefined;
+  return renderWorkload(spec, { stage: finalStage(spec), ...revision, defaults }, { intermediate: true });
 }
 
 /** Only the running cluster shows whether a CA rotation is paused, and so which Secret the members mount. */
 function refusePause({ tls }: EtcdSpec): void {
   if (!tls?.pauseCAChange) return;
-  const rule = "needs a command that reads the progress of the change from the cluster";
-  const fix = "Leave it out, or set it after you have moved to pulumi-etcd-update (docs/gitops.md)";
+  const rule = "cannot be set for a new lock file, because only an update starts a CA rotation";
+  const fix = "Leave it out until the lock file exists";
   throw new ConfigError([problem("tls.pauseCAChange", true, rule, fix)]);
 }
 
-/**
- * All objects of a cluster, in an order in which they can be applied. With `isNew`, members without data form a new
- * cluster. Otherwise they do not start, so that no member can rejoin without its data. `withTls`: the previous spec
- * while TLS is being removed.
- */
-export function allObjects(spec: EtcdSpec, changing: ChangingObjects, isNew = false, withTls = spec): KubeObject[] {
-  const bootstrap = isNew ? openBootstrap(spec, finalStage(spec).peer) : closedBootstrap(spec);
+/** All objects of a cluster that no update has changed, in an order in which they can be applied. */
+export function firstObjects(first: FirstConfig): KubeObject[] {
+  const { spec, trusted } = first;
+  refusePause(spec);
   const objects = [
     ...networkObjects(spec),
     ...renderMonitoring(spec),
     renderDisruptionBudget(spec),
-    renderBootstrap(spec, bootstrap),
-    ...(changing.trustBundle ? [changing.trustBundle] : []),
-    ...changing.certificates,
-    changing.workload,
+    renderBootstrap(spec, closedBootstrap(spec)),
+    ...(spec.tls && trusted !== undefined ? [renderTrustBundle(spec, trusted)] : []),
+    ...renderIssuer(ownIssuerOf(spec)),
+    ...renderCertificates(spec),
+    firstWorkload(first),
     ...renderBackupClaim(spec),
     ...renderBackup(spec),
   ];
-  const isSelfContained = !changing.trustBundle && hasCaInSecrets(withTls);
-  return objects.map(asYaml).map((object) => (isSelfContained ? trustingSecret(object, withTls) : object));
+  return objects.map(asYaml).map((object) => (hasCaInSecrets(first) ? trustingSecret(object, spec) : object));
 }
 
 /** The namespace, and what members need to reach each other. */
@@ -96,8 +96,8 @@ export function asYaml(object: KubeObject): KubeObject {
 }
 
 /** The CA of `tls.issuer` exists only after the objects are applied, but then every certificate's Secret has it. */
-function hasCaInSecrets({ tls }: EtcdSpec): boolean {
-  return tls?.issuer !== undefined && tls.trustedCAs.length === 0;
+export function hasCaInSecrets({ spec: { tls }, trusted }: FirstConfig): boolean {
+  return trusted === undefined && tls?.issuer !== undefined && tls.trustedCAs.length === 0;
 }
 
 /** Makes the object's pods read the CA from a Secret that they already mount, instead of from the trust bundle. */
@@ -132,33 +132,23 @@ export function missingObjects(spec: EtcdSpec, trusted: string | undefined): Mis
     name: trustBundleName(spec),
     why: "needs the key ca.crt with the CA certificates that members and clients trust. Pass them with --ca (in a cdk8s app: ca), or create the ConfigMap yourself",
   };
-  return [...(trusted === undefined && !hasCaInSecrets(spec) ? [bundle] : []), ...missingSecrets(spec)];
+  return [...(trusted === undefined && !hasCaInSecrets({ spec }) ? [bundle] : []), ...missingSecrets(spec)];
 }
 
 function missingSecrets({ tls }: EtcdSpec): MissingObject[] {
-  if (!tls || certificateSource(tls) === "issuer") return [];
-  return ownCertificates(tls).map(({ alias, secretName }) => {
-    const given = tls.secrets?.[roleOf(alias)];
-    const origin = given
-      ? `a copy of the Secret ${given}, which \`pulumi up\` would write`
-      : `the ${alias} certificate, which \`pulumi up\` would issue with the cluster's own CA`;
-    return {
-      kind: "Secret",
-      name: secretName,
-      why: `needs tls.crt, tls.key and ca.crt: ${origin}. Create it yourself`,
-    };
-  });
+  const given = tls?.secrets;
+  if (!given) return [];
+  return ownCertificates(tls).map(({ alias, secretName }) => ({
+    kind: "Secret",
+    name: secretName,
+    why: `needs tls.crt, tls.key and ca.crt of the Secret ${given[roleOf(alias)]}. Create this copy yourself; updates then keep it current`,
+  }));
 }
 
 /** The trust bundle of a spec, PEM: `ca`, and the CAs that the config contains. Undefined without TLS, or without `ca`. */
 export function trustOf({ tls }: EtcdSpec, ca: string | undefined): string | undefined {
   if (!tls || ca === undefined) return undefined;
   return normalizeTrust([ca, ...tls.trustedCAs.flatMap((each) => ("pem" in each ? [each.pem] : []))].join("\n"));
-}
-
-/** The key, if any, that asks for existing data, which a new cluster rendered as YAML would start without. */
-export function foreignDataKey({ migrate, backup }: EtcdSpec): string | undefined {
-  return migrate ? "migrate" : backup?.restore && "backup.restore";
 }
 
 /** What applications need to know of a cluster. */
@@ -178,19 +168,4 @@ export function outputsOf(spec: EtcdSpec, hasBundle = spec.tls !== undefined): O
     clientSecretNames: applicationSecrets(spec),
     trustBundleName: hasBundle ? trustBundleName(spec) : undefined,
   };
-}
-
-/** The result of the construct and of `pulumi-etcd-synth`. */
-export interface Rendered {
-  objects: KubeObject[];
-  missing: MissingObject[];
-  outputs: Outputs;
-}
-
-/** Renders from the config alone, without a lock file. `trusted`: the trust bundle, PEM, if it is known. */
-export function renderSettled(spec: EtcdSpec, trusted: string | undefined, isNew: boolean): Rendered {
-  const objects = allObjects(spec, settledObjects(spec, trusted), isNew);
-  const missing = missingObjects(spec, trusted);
-  const hasBundle = trusted !== undefined || missing.some(({ kind }) => kind === "ConfigMap");
-  return { objects, missing, outputs: outputsOf(spec, hasBundle) };
 }

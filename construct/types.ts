@@ -3,7 +3,7 @@
  * with its own compiler settings.
  */
 
-/** An object that the members need, but whose content exists only in Kubernetes or in the Pulumi state. */
+/** An object that the members need, but whose content exists only in Kubernetes. */
 export interface MissingObject {
   kind: "ConfigMap" | "Secret";
   name: string;

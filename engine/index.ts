@@ -99,11 +99,9 @@ export * from "./summary";
 export {
   assertSamePlace,
   carryOutHosts,
-  certManagerObjects,
   type EarlierHosts,
   extendTrust,
   type Findings,
-  finalWorkload,
   idleFindings,
   inspectMembership,
   isTrustDue,

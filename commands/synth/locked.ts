@@ -1,10 +1,11 @@
 import { readFileSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
+import { PemError, readCas } from "../../config";
 import { LOCKED, lockIdOf } from "../../construct/lock";
 import type { LockedSource } from "../../construct/locked-cluster";
 import type { KubeObject } from "../../manifests";
+import { UserError } from "../shared";
 import { rawConfig } from "./stack-file";
-import { casIn } from "./trusted-cas";
 
 interface Options {
   lock: string;
@@ -19,6 +20,14 @@ export function stackSource(path: string, { lock, ca, "no-validate": skips }: Op
     ca: ca === undefined ? undefined : casIn(ca),
     validate: !skips,
   };
+}
+
+function casIn(path: string): string {
+  try {
+    return readCas(readFileSync(path));
+  } catch (error) {
+    throw new UserError(`${path}: ${error instanceof PemError ? "" : "cannot be read: "}${(error as Error).message}`);
+  }
 }
 
 /** Deletes the files of objects removed from the lock, which the next apply would recreate. Returns the other files. */

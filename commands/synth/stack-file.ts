@@ -1,18 +1,10 @@
 import { LineCounter, parse, YAMLError } from "yaml";
-import { ConfigError, type EtcdSpec, parseSpec, secretKeyProblems, withStatelessVersion } from "../../config";
+import { ConfigError, secretKeyProblems } from "../../config";
 import { readText, UserError } from "../shared";
 
 const PREFIX = "etcd:";
 
-/**
- * Reads and validates a stack file as `pulumi up` does, except for the default version. Throws `ConfigError` or
- * `UserError`.
- */
-export function readStackFile(path: string): EtcdSpec {
-  return parseSpec(withStatelessVersion(rawConfig(path))).spec;
-}
-
-/** The keys of a stack file, without their prefix. */
+/** The keys of a stack file, without their prefix. Throws `ConfigError` or `UserError`. */
 export function rawConfig(path: string): Record<string, unknown> {
   const config = configOf(path);
   const keys = Object.keys(config).filter((key) => key.startsWith(PREFIX));

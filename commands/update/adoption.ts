@@ -1,19 +1,23 @@
-import { certificateOf, type EtcdSpec, keyName, memberHost, type Scheme, same } from "../../config";
+import { certificateOf, keyName, memberHost, type Scheme, same } from "../../config";
 import { annotated } from "../../construct/appliers";
-import { firstLock, forLock, type Lock, withBootstrap, workloadOf } from "../../construct/lock";
+import { firstLock, forLock, type Lock, lockIdOf, withBootstrap, workloadOf } from "../../construct/lock";
 import { LockFileError } from "../../construct/lock-file";
-import { outputsOf, trustOf } from "../../construct/objects";
+import { type LockedSource, sourceConfig, wantedConfig, withDefaultVersion } from "../../construct/locked-cluster";
+import { type FirstConfig, firstWorkload, outputsOf } from "../../construct/objects";
 import {
   CALL_DEADLINE_MS,
-  finalWorkload,
+  contains,
+  deployedVersion,
   type KubeCluster,
   type LivePod,
   type LiveWorkload,
   markVolumes,
   tolerate,
 } from "../../engine";
-import { closedBootstrap, type KubeObject, stageOf, TEMPLATE_HASH } from "../../manifests";
+import { closedBootstrap, type KubeObject, labels, stageOf, TEMPLATE_HASH } from "../../manifests";
+import { earlierRenderings } from "./earlier-configs";
 import type { UpdateRecord } from "./record";
+import { unlockedClaim } from "./retained-claim";
 
 /**
  * Builds the first lock of a running cluster from the config that it was rendered from. If TLS was added or removed by
@@ -21,36 +25,70 @@ import type { UpdateRecord } from "./record";
  * from there.
  */
 export async function adopt(
-  cluster: KubeCluster,
+  found: KubeCluster,
   workload: LiveWorkload,
-  { lock: path, ca }: { lock: string; ca?: string | undefined },
+  given: LockedSource,
 ): Promise<UpdateRecord | LockFileError> {
-  const { spec } = cluster;
   const refusal = (why: string, fix: string): LockFileError =>
-    new LockFileError(path, `cannot be written, because ${why}`, fix);
-  const [pods, bootstrap] = await Promise.all([cluster.pods(), cluster.platform.members.bootstrap!(spec)]);
+    new LockFileError(given.lock, `cannot be written, because ${why}`, fix);
+  const source = await asDeployed(found, workload, given);
+  const cluster = found.withSpec(wantedConfig(source, undefined).spec);
+  const [pods, bootstrap] = await Promise.all([cluster.pods(), cluster.platform.members.bootstrap!(cluster.spec)]);
   const stages = pods.map(({ annotations }) => stageOf(annotations)?.peer);
   if (stages.includes("bridge"))
-    return refusal("the members are between two stages of --walk", "Apply the remaining stages first");
+    return refusal(
+      "the members are halfway through a change of TLS",
+      "Check out their lock file. If they have none, apply the remaining stages of that change first",
+    );
   const registered = await registeredScheme(cluster, pods);
-  if (!spec.tls && (registered === "https" || stages.includes("tls")))
+  if (!cluster.spec.tls && (registered === "https" || stages.includes("tls")))
     return refusal(
       "members still use TLS",
       `Put ${keyName("tls")} back as it was, run this again, and remove TLS with the next update`,
     );
-  const { tls: _, ...plain } = spec;
-  const first = { ...firstLock(spec, trustOf(spec, ca)), serial: 1 };
-  const lock = bootstrap ? withBootstrap(first, bootstrap) : first;
-  const plainWorkload = finalWorkload(plain, undefined);
-  const isKnown =
-    runs(workloadOf(lock), workload, pods) || (registered === "https" && runs(plainWorkload, workload, pods));
-  if (!isKnown || workload.replicas !== spec.replicas)
+  const isRun = (first: FirstConfig): boolean =>
+    runs(firstWorkload(first), workload, pods) ||
+    (registered === "https" && runs(firstWorkload(plainOf(first)), workload, pods));
+  const first = earlierRenderings(source).find(isRun);
+  const rendered = first && { ...firstLock(first), serial: 1 };
+  if (!rendered || workload.replicas !== first.spec.replicas || !(await hasSameIssuers(cluster, rendered)))
     return refusal(
       "the cluster was not rendered from this config",
       "Set the config, including ca, as it was when you last applied it. Run this again, and make your changes afterwards",
     );
-  const isTooEarly = spec.tls && (registered ? registered === "http" : stages.includes("plain"));
-  return isTooEarly ? { lock: withoutTls(lock, plain, plainWorkload), finished: plain } : { lock, finished: spec };
+  const whole = { ...rendered, objects: [...rendered.objects, ...(await unlockedClaim(cluster))] };
+  const lock = bootstrap ? withBootstrap(whole, bootstrap) : whole;
+  const isTooEarly = first.spec.tls && (registered ? registered === "http" : stages.includes("plain"));
+  const plain = plainOf(first);
+  return isTooEarly ? { lock: withoutTls(lock, plain), finished: plain.spec } : { lock, finished: first.spec };
+}
+
+/** Takes the default version from the members, and keeps a Namespace that the YAML has had in the lock. */
+async function asDeployed(cluster: KubeCluster, workload: LiveWorkload, source: LockedSource): Promise<LockedSource> {
+  const { ports, spec } = cluster;
+  const config = withDefaultVersion(source.config, await deployedVersion(ports, spec));
+  const hasNamespace = await ports.kube
+    .get("v1", "Namespace", undefined, spec.namespace)
+    .then((live) => contains(live?.metadata.labels, labels(spec, "namespace")), tolerate("forbidden"));
+  // YAML without a lock file also created the namespace of its chart by default.
+  const isLikely =
+    lockIdOf(workload.object) === undefined &&
+    sourceConfig({ ...source, chartNamespace: undefined }, undefined).spec.createNamespace;
+  return { ...source, config: (hasNamespace ?? isLikely) ? { ...config, createNamespace: true } : config };
+}
+
+function plainOf({ spec: { tls: _, ...spec }, hasPodDefaults }: FirstConfig): FirstConfig {
+  return { spec, hasPodDefaults };
+}
+
+/** The template does not show the issuer. Applying another one at once would drop the CA that the members trust. */
+async function hasSameIssuers(cluster: KubeCluster, { objects }: Lock): Promise<boolean> {
+  const issuerOf = ({ spec }: KubeObject): string => (spec as { issuerRef: { name: string } }).issuerRef.name;
+  const isSame = async (wanted: KubeObject): Promise<boolean> => {
+    const live = await cluster.get(wanted.apiVersion, wanted.kind, wanted.metadata.name).catch(tolerate("not-found"));
+    return !live || issuerOf(live) === issuerOf(wanted);
+  };
+  return (await Promise.all(objects.filter(({ kind }) => kind === "Certificate").map(isSame))).every(Boolean);
 }
 
 /** Whether the live workload or one of its pods has the template of this object. */
@@ -62,12 +100,12 @@ export function runs({ spec }: KubeObject, workload: LiveWorkload, pods: LivePod
 }
 
 /** The certificates stay, and so does the annotation that names them, because some pods may have TLS already. */
-function withoutTls(lock: Lock, plain: EtcdSpec, plainWorkload: KubeObject): Lock {
+function withoutTls(lock: Lock, plain: FirstConfig): Lock {
   const previous = workloadOf(lock);
-  const workload = forLock(annotated(plainWorkload, previous.metadata.annotations ?? {}));
+  const workload = forLock(annotated(firstWorkload(plain), previous.metadata.annotations ?? {}));
   return {
     ...lock,
-    outputs: outputsOf(plain),
+    outputs: outputsOf(plain.spec),
     objects: lock.objects.map((each) => (each === previous ? workload : each)),
   };
 }
@@ -97,7 +135,7 @@ export async function markVolumesWithData(cluster: KubeCluster): Promise<void> {
   if (await haveAllData(cluster)) await markVolumes(cluster);
 }
 
-/** Whether all members have data, but not all are ready, and no update has seen them, as after a restore by hand. */
+/** Whether all members have data, but not all are ready, and no update has seen them, as after a recovery by hand. */
 export async function hasUnmarkedData(cluster: KubeCluster): Promise<boolean> {
   return (await cluster.pods()).some(({ ready }) => !ready) && haveAllData(cluster);
 }

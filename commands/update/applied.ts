@@ -55,7 +55,7 @@ export async function deleteRemoved(ports: KubePorts, earlier: KubeObject[], loc
     };
     if (!(await remove().catch(tolerate("forbidden"))))
       ports.report.warn?.(
-        `${objectKey(object)} is no longer needed. Unless your pipeline prunes it, run \`kubectl -n ${namespace} delete ${kind.toLowerCase()} ${name}\``,
+        `${objectKey(object)} is no longer needed. If your pipeline leaves it, run \`kubectl -n ${namespace} delete ${kind.toLowerCase()} ${name}\``,
       );
     const { secretName, isCA } = (object.spec ?? {}) as { secretName?: string; isCA?: boolean };
     if (isCA && secretName) await releaseIssuedSecret(ports, { namespace, secretName, certificateName: name });

@@ -120,7 +120,7 @@ function sourceOf(values: Values): LockedSource {
   return source;
 }
 
-const NO_LOCK = "The app has no EtcdCluster with a lock prop. See docs/gitops.md#move-a-running-cluster-to-a-lock-file";
+const NO_LOCK = "The app has no EtcdCluster of pulumi-etcd/cdk8s. See docs/gitops.md#in-a-cdk8s-app";
 
 function operatorOf(
   { lock, config }: LockedSource,

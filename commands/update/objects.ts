@@ -15,6 +15,7 @@ import {
 } from "../../manifests";
 import { awaitBinding, neededBinding } from "./backup-volume";
 import { asLocked, type Pipeline } from "./pipeline";
+import { retainedClaim, retainedUid } from "./retained-claim";
 
 /* The objects that the engine does not write itself, in the order in which a Pulumi program declares them. */
 
@@ -28,6 +29,8 @@ export function applierOf(spec: EtcdSpec, pipeline: Pipeline): Applier {
     },
     note: (change) => pipeline.note(change),
     async applySupporting() {
+      const uid = await retainedUid(pipeline.cluster, pipeline.objects);
+      if (uid !== pipeline.record.retainedClaim) await pipeline.note({ retainedClaim: uid });
       const binding = await neededBinding(pipeline.cluster, pipeline.objects);
       await pipeline.put([...supportingObjects(spec), ...binding], "update the objects that the members need");
     },
@@ -52,7 +55,7 @@ function finalObjects(spec: EtcdSpec, current: KubeObject[], workload?: KubeObje
     if (metadata.labels?.[COMPONENT] === "issuer")
       return spec.tls?.pauseCAChange === true && !supporting.some((each) => objectKey(each) === objectKey(object));
     const isBundle = kind === "ConfigMap" && metadata.name === trustBundleName(spec);
-    return isBootstrap(object, spec) || (isBundle && spec.tls !== undefined);
+    return object === retainedClaim(spec, current) || isBootstrap(object, spec) || (isBundle && spec.tls !== undefined);
   };
   return [
     ...supporting,
@@ -77,5 +80,11 @@ export function objectLines(spec: EtcdSpec, current: KubeObject[]): string[] {
   const lines = Object.entries(changes).flatMap(([verb, objects]) =>
     objects.length > 0 ? [`  ${verb} ${objects.map(objectKey).join(", ")}`] : [],
   );
-  return lines.length > 0 ? ["Objects:", ...lines] : [];
+  if (lines.length === 0) return [];
+  const claim = retainedClaim(spec, current);
+  return [
+    "Objects:",
+    ...lines,
+    ...(claim ? [`  keep ${objectKey(claim)} with its snapshots, until you delete it`] : []),
+  ];
 }

@@ -9,6 +9,8 @@ export interface UpdateRecord extends UpdateState {
   lock: Lock;
   /** What the engine would write on the workload, such as the progress of a member replacement. */
   annotations?: Record<string, string> | undefined;
+  /** The uid of the PVC for snapshots, while the lock has it but the config does not use it. */
+  retainedClaim?: string | undefined;
 }
 
 const KEY = "record.json";

@@ -1,13 +1,14 @@
-import { CodedError, type EtcdSpec, keyName, same, terms } from "../../config";
+import { CodedError, ConfigError, type EtcdSpec, keyName, problem, same, terms } from "../../config";
 import { digestOf, issuedSecrets, type Lock, lockIdOf, withBootstrap, workloadOf } from "../../construct/lock";
 import { LockFileError, missingLock } from "../../construct/lock-file";
-import { type LockedSource, wantedConfig } from "../../construct/locked-cluster";
+import { assertSameCluster, type LockedSource, wantedConfig } from "../../construct/locked-cluster";
 import { Cluster, type KubeCluster, type KubePorts, type LiveWorkload } from "../../engine";
 import { type KubeObject, OWNER, objectKey } from "../../manifests";
 import { adopt, hasUnmarkedData, runs } from "./adoption";
 import { unapplied } from "./applied";
 import type { Operator } from "./ports";
 import { readRecord, type UpdateRecord } from "./record";
+import { isClaimDeleted, retainedClaim } from "./retained-claim";
 
 /** The starting point of an update. */
 export interface Start {
@@ -33,6 +34,45 @@ export interface Start {
  * set.
  */
 export async function findStart(
+  ports: KubePorts,
+  operator: Operator,
+  source: LockedSource,
+  writesLock: boolean,
+): Promise<Start> {
+  const start = await compare(ports, operator, source, writesLock);
+  const { spec } = wantedConfig(source, start.record.finished);
+  assertSameCluster(source.lock, start.lock.spec, spec);
+  assertSameNamespace(start, spec);
+  return withoutDeletedClaim(new Cluster(ports, spec), start);
+}
+
+/**
+ * A pruner would delete a Namespace that leaves the manifests, and the volumes with it. None may be added either, since
+ * reverting that commit would take it out again.
+ */
+function assertSameNamespace({ lock, discarded = [] }: Start, { createNamespace }: EtcdSpec): void {
+  const isRendered = [...lock.objects, ...discarded].some(({ kind }) => kind === "Namespace");
+  if (isRendered === createNamespace) return;
+  const rule = isRendered
+    ? "must stay true, because a pipeline that prunes would delete the namespace and everything in it"
+    : "must stay false, because the namespace exists, and a pipeline that prunes would delete it after a revert";
+  throw new ConfigError([problem("createNamespace", createNamespace, rule, `Set it to ${isRendered}`)]);
+}
+
+/** Takes a deleted PVC for snapshots out of the lock before any stage is applied, which would create it again. */
+async function withoutDeletedClaim(cluster: KubeCluster, start: Start): Promise<Start> {
+  const { lock, record } = start;
+  const claim = retainedClaim(cluster.spec, lock.objects);
+  const isUnused = claim && [lock.spec, record.finished].every((spec) => retainedClaim(spec, lock.objects));
+  if (!isUnused || !(await isClaimDeleted(cluster, record.retainedClaim))) return start;
+  const objects = lock.objects.filter((each) => each !== claim);
+  const next = { ...lock, serial: lock.serial + 1, parent: digestOf(record.lock), objects };
+  const removal = `remove ${objectKey(claim)} from the lock file, because its snapshots were deleted`;
+  const rewrite = start.rewrite ? `${start.rewrite}, and ${removal}` : removal;
+  return { ...start, lock: next, objects, rewrite, unapplied: await unapplied(cluster.ports.kube, next) };
+}
+
+async function compare(
   ports: KubePorts,
   operator: Operator,
   source: LockedSource,
@@ -159,7 +199,7 @@ async function fromCluster(
   record: UpdateRecord | undefined,
 ): Promise<UpdateRecord> {
   if (record && lockIdOf(workload.object) !== undefined) return record;
-  const adopted = await adopt(cluster.withSpec(wantedConfig(source, record?.finished).spec), workload, source);
+  const adopted = await adopt(cluster, workload, source);
   if (!(adopted instanceof LockFileError)) return adopted;
   if (record) return record;
   throw adopted;

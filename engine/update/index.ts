@@ -1,6 +1,5 @@
 export { extendTrust, previewTrust, type TrustPreview, type TrustRequest } from "./extend-trust";
 export { withoutMember } from "./failed-creation";
-export { certManagerObjects, finalWorkload } from "./final-objects";
 export type { Findings } from "./findings";
 export { joinHalves } from "./findings";
 export { assertSamePlace, carryOutHosts, type EarlierHosts, previewHosts } from "./hosts";

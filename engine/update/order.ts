@@ -221,24 +221,5 @@ async function hasWorkload(update: Update, finalCas: Trust | undefined): Promise
   return (await update.look()).observation.workload !== undefined;
 }
 
-export const OPERATIONS: Operation[] = [
-  restore,
-  joinOldCluster,
-  revive,
-  scaleBack,
-  reviveLearner,
-  replace,
-  leave,
-  join,
-  grow,
-  defragment,
-  disarm,
-  resize,
-  move,
-  removeOld,
-  dropPeerServices,
-  addPeerServices,
-];
-
 /** The one-time requests, in the order in which they are reviewed. */
 export const REQUEST_RULES: RequestRule[] = [RESTORE, RECOVER, REPLACE, DEFRAGMENT];

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { ConfigError, claimTemplateMetadata, classify, parseSpec } from "../../config";
-import { allObjects, settledObjects } from "../../construct/objects";
+import { firstObjects } from "../../construct/objects";
 import { KubeAdapter } from "../../engine/adapters/kubernetes";
 import { withClaimTemplate, writeAddedMetadata } from "../../engine/cluster";
 import { backupAccountDrift, removeBackupAccount } from "../../engine/data/backup-account";
@@ -42,7 +42,7 @@ describeOnCluster("the API server's objects after a key is removed", () => {
   });
 
   function objectsOf(spec) {
-    return allObjects(spec, settledObjects(spec, spec.tls && normalizeTrust(CA_A)));
+    return firstObjects({ spec, trusted: spec.tls && normalizeTrust(CA_A) });
   }
 
   /** Under a name of its own, and such that it starts no pod. */

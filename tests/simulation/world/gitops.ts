@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { earlierRenderings } from "../../../commands/update/earlier-configs";
 import { update } from "../../../commands/update/update";
 import {
   bundleCopyName,
@@ -11,11 +12,12 @@ import {
   useTerms,
   withTerms,
 } from "../../../config";
+import { isBootstrap } from "../../../construct/lock";
 import { readLock, writeLock } from "../../../construct/lock-file";
 import { renderLocked, wantedConfig } from "../../../construct/locked-cluster";
-import { renderSettled } from "../../../construct/objects";
+import { firstObjects } from "../../../construct/objects";
 import { displayText, FatalError } from "../../../engine";
-import { closedBootstrap, finalStage, objectKey } from "../../../manifests";
+import { closedBootstrap, finalStage, objectKey, openBootstrap } from "../../../manifests";
 import { EngineKilled } from "./faults";
 import { provideSecrets } from "./given";
 import { SimulatedKube } from "./kube-port";
@@ -53,6 +55,9 @@ export class GitOpsStory extends Scenario {
   /** The issuer whose CA the user passes as `ca`. */
   issuer = "ca-a";
   terms = STACK_FILE_TERMS;
+  /** Whether its YAML without a lock file was rendered without `defaults: 2`. */
+  hadFirstDefaults = false;
+  private claims = 0;
   private pruned = [];
   private config = {};
 
@@ -74,8 +79,8 @@ export class GitOpsStory extends Scenario {
   }
 
   /** Created without a lock file. */
-  static released(config = {}) {
-    const story = new GitOpsStory(config);
+  static released(config = {}, settings = {}) {
+    const story = Object.assign(new GitOpsStory(config), settings);
     story.create((isNew) => story.unlocked(config, isNew));
     return story;
   }
@@ -91,9 +96,11 @@ export class GitOpsStory extends Scenario {
     return this.world.certManager.issuers.get(`Issuer/${this.issuer}`)?.authority.certificate;
   }
 
+  /** tests/unit/releases/unlocked.test.ts compares these templates with those of a release. */
   unlocked(config, isNew = false) {
-    const { spec } = parseSpec({ ...BASE, ...config });
-    return renderSettled(spec, spec.tls?.issuer ? undefined : spec.tls && this.ca, isNew).objects;
+    const first = earlierRenderings(this.source(config)).find((each) => each.hasPodDefaults !== this.hadFirstDefaults);
+    const open = openBootstrap(first.spec, finalStage(first.spec).peer);
+    return firstObjects(first).map((each) => (isNew && isBootstrap(each, first.spec) ? { ...each, data: open } : each));
   }
 
   source(config) {
@@ -134,7 +141,7 @@ export class GitOpsStory extends Scenario {
 
   private applyOne(kube, object) {
     if (!isKept(object)) return kube.apply(object.kind === "StatefulSet" ? this.patch(object) : object);
-    this.kept.set(objectKey(object), object);
+    this.kept.set(objectKey(object), object.kind === "PersistentVolumeClaim" ? this.bound(object) : object);
     if (object.spec?.ca)
       this.world.certManager.applyIssuer(
         object.metadata.name,
@@ -142,9 +149,14 @@ export class GitOpsStory extends Scenario {
       );
   }
 
+  private bound(claim) {
+    const uid = this.kept.get(objectKey(claim))?.metadata.uid ?? `snapshots-${++this.claims}`;
+    return { ...claim, metadata: { ...claim.metadata, uid }, spec: { ...claim.spec, volumeName: `pvc-${uid}` } };
+  }
+
   private async deleteOne(kube, kind, name) {
     const wasKept = this.kept.delete(`${kind} ${name}`);
-    if (!wasKept || kind === "Issuer") await kube.delete("", kind, "data", name);
+    if ((!wasKept && kind !== "PersistentVolumeClaim") || kind === "Issuer") await kube.delete("", kind, "data", name);
   }
 
   private withKept(kube) {

@@ -5,6 +5,7 @@ import { keyPath } from "../../../config/problems";
 import { EtcdCluster } from "../../../construct";
 import { filled, holesOf } from "../components/outputs/holes";
 import { CLUSTERS, HOSTS } from "../components/outputs/samples";
+import { newCluster } from "../construct/new-cluster";
 
 const SECRET = "wJalrXUtnFEMI";
 
@@ -65,7 +66,7 @@ test.each([
   [{ pod: { sidecars: [{ name: "a", image: "a", token: SECRET }] } }, "pod.sidecars[0].token"],
   [{ pod: { sidecars: [{ name: "a", image: "a", env: { TOKEN: SECRET } }] } }, "pod.sidecars[0].env"],
 ])("the cdk8s construct names only the path of %j", (props, path) => {
-  const text = shown(() => new EtcdCluster(Testing.chart(), "etcd", props));
+  const text = shown(() => new EtcdCluster(Testing.chart(), "etcd", { ...props, ...newCluster() }));
   expect(text.startsWith(`${path}: `)).toBe(true);
   expect(text).not.toContain(SECRET);
 });

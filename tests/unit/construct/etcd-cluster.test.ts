@@ -7,15 +7,18 @@ import { parseAllDocuments } from "yaml";
 import { run } from "../../../commands/synth/command";
 import { EtcdCluster } from "../../../construct";
 import { CA_A } from "../manifests/pem";
+import { newCluster } from "./new-cluster";
 
 const folder = mkdtempSync(join(tmpdir(), "construct-"));
 afterAll(() => rmSync(folder, { recursive: true }));
+
+beforeAll(() => jest.spyOn(console, "warn").mockImplementation(() => {}));
 
 const objectsIn = (yaml) => parseAllDocuments(yaml).flatMap((document) => document.toJS() ?? []);
 
 function synthesize(props) {
   const chart = Testing.chart();
-  const etcd = new EtcdCluster(chart, "etcd", props);
+  const etcd = new EtcdCluster(chart, "etcd", { ...newCluster(), ...props });
   return { etcd, objects: Testing.synth(chart) };
 }
 
@@ -25,11 +28,12 @@ test("has the objects that the command writes, with the issuer before its certif
   writeFileSync(join(folder, "stack.yaml"), JSON.stringify({ config: Object.fromEntries(keys) }));
   writeFileSync(join(folder, "ca.pem"), CA_A);
   const written = [];
-  await run([join(folder, "stack.yaml"), "--ca", join(folder, "ca.pem")], {
+  const { lock } = newCluster();
+  await run([join(folder, "stack.yaml"), "--lock", lock, "--new", "--ca", join(folder, "ca.pem")], {
     out: (text) => written.push(text),
     error: () => {},
   });
-  const { etcd, objects } = synthesize({ ...config, ca: CA_A });
+  const { etcd, objects } = synthesize({ ...config, lock });
   expect(objects).toEqual(objectsIn(written.join("")));
   expect(
     objects.filter(({ apiVersion }) => apiVersion.startsWith("cert-manager")).map(({ metadata }) => metadata.name),
@@ -69,7 +73,10 @@ test("with another issuer it says that the trust bundle is missing", () => {
 test.each([
   [{ replicas: 0 }, /^replicas = 0/],
   [{ tls: { issuer: {} }, ca: "ca.pem" }, /^ca: must contain CA certificates/],
-  [{ new: true, migrate: { statefulSet: "old" } }, /^new = true: cannot be combined with migrate/],
+  [{ migrate: { statefulSet: "old" } }, /^migrate: needs Pulumi/],
+  [{ tls: { ca: {} } }, /^tls.ca: needs Pulumi.*Replace it with tls.issuer or tls.secrets/],
+  [{ lock: undefined }, /^lock: is required.*For a new cluster.*new: true.*For a running one.*--write-lock/],
+  [{ lock: "" }, /^lock = "": must be the path of a file/],
 ])("%j is refused", (props, message) => {
   expect(() => synthesize(props)).toThrow(message);
 });
@@ -92,4 +99,8 @@ test("a text for `new` is refused", () => {
   expect(() => new EtcdCluster(Testing.chart(), "etcd", { new: "false" })).toThrow(
     /new = "false": must be true or false/,
   );
+});
+
+test("a construct without props is asked for its lock file", () => {
+  expect(() => new EtcdCluster(Testing.chart(), "etcd")).toThrow(/^lock: is required/);
 });

@@ -4,8 +4,10 @@ import { Testing } from "cdk8s";
 import { jsonSchema } from "../../../config";
 import { RELEASE, TYPES } from "../../../config/kubernetes/schema";
 import { EtcdCluster } from "../../../construct";
+import { newCluster } from "./new-cluster";
 
-const declare = (props: object) => new EtcdCluster(Testing.chart(), "etcd", props);
+const declare = (props: object) => new EtcdCluster(Testing.chart(), "etcd", { ...props, ...newCluster() });
+beforeAll(() => jest.spyOn(console, "warn").mockImplementation(() => {}));
 const SPREAD = { maxSkew: 1, topologyKey: "zone", whenUnsatisfiable: "DoNotSchedule" };
 const spread = (fields: object) => ({ pod: { topologySpreadConstraints: [{ ...SPREAD, ...fields }] } });
 const sidecar = (fields: object) => ({ pod: { sidecars: [{ name: "a", image: "a", ...fields }] } });

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { App, Chart, JsonPatch } from "cdk8s";
@@ -7,7 +7,7 @@ import { run } from "../../../commands/synth/command";
 import { DEFAULT_VERSION, parseSpec } from "../../../config";
 import { EtcdCluster } from "../../../construct";
 import { readLock, writeLock } from "../../../construct/lock-file";
-import { renderBackup } from "../../../manifests";
+import { objectKey, renderBackup } from "../../../manifests";
 import { Authority } from "../../simulation/world/pki";
 
 let folder = "";
@@ -26,7 +26,7 @@ afterEach(() => {
 
 function synthesize(props, namespace?) {
   const chart = new Chart(new App(), "shop", { namespace });
-  const etcd = new EtcdCluster(chart, "etcd", { defaults: 2, ...props });
+  const etcd = new EtcdCluster(chart, "etcd", { lock, ...props });
   return { etcd, chart, objects: chart.toJson() };
 }
 
@@ -56,11 +56,9 @@ test.each([false, true])("changed props change no object and no endpoint (new: %
   expect(printed.at(-1)).toMatch(/^shop\/etcd: lock = .*Run `npx pulumi-etcd-update`/);
 });
 
-test("the first lock has the pod template of an app without one, and patches apply to it", () => {
+test("patches apply to the objects of the lock", () => {
   const template = ({ etcd }) => etcd.workload.toJson().spec.template;
-  const props = { ...TLS, version: "3.7.5", new: true };
-  const locked = synthesize({ lock, ...props });
-  expect(template(locked)).toEqual(template(synthesize(props)));
+  const locked = synthesize({ ...TLS, new: true });
   locked.etcd.workload.addJsonPatch(JsonPatch.add("/spec/template/spec/priority", 1));
   expect(template(locked).spec.priority).toBe(1);
 });
@@ -98,19 +96,13 @@ test("the alerts are escaped in a Helm chart, and nowhere else", () => {
   expect(parts.join("{{")).toBe(plain);
 });
 
-test("the chart's namespace counts with a lock file, and moves no cluster without one", () => {
+test("the cluster is in the namespace of its chart", () => {
   const { objects, etcd } = synthesize({ lock, new: true }, "staging");
   expect(new Set(objects.map(({ metadata }) => metadata.namespace))).toEqual(new Set(["staging"]));
   expect([objects.some(({ kind }) => kind === "Namespace"), etcd.endpoints[0]]).toEqual([
     false,
     expect.stringContaining(".staging."),
   ]);
-  const released = synthesize({ version: "3.7.5" }, "staging").etcd;
-  expect([released.workload.metadata.namespace, released.warnings.map(({ path }) => path)]).toEqual([
-    "etcd",
-    ["etcd:namespace"],
-  ]);
-  expect(synthesize({ version: "3.7.5", namespace: "etcd" }, "staging").etcd.warnings).toEqual([]);
 });
 
 test.each([
@@ -160,7 +152,7 @@ describe("for Argo CD and Flux", () => {
   }));
 
   test.each(backups)("no object has what Flux substitutes: %j", (backup) => {
-    const { objects } = synthesize({ ...TLS, backup, monitoring: { podMonitor: {}, rules: {} } });
+    const { objects } = synthesize({ new: true, ...TLS, backup, monitoring: { podMonitor: {}, rules: {} } });
     expect(JSON.stringify(objects).match(/\$\{.*?\}|\$\$/g)).toBeNull();
   });
 
@@ -177,17 +169,57 @@ describe("for Argo CD and Flux", () => {
         const script = ["new=n; all=a", ...lines, 'echo "$suffix$kept"'].join("\n");
         return execFileSync("sh", ["-euc", script], { env: { PATH: process.env.PATH, ...env }, encoding: "utf8" });
       };
-      expect(values(synthesize(config).objects.at(-1))).toBe(values(renderBackup(parseSpec(config).spec)[0]));
+      expect(values(synthesize({ ...config, new: true }).objects.find(({ kind }) => kind === "CronJob"))).toBe(
+        values(renderBackup(parseSpec(config).spec)[0]),
+      );
     },
   );
 
   test("the claim template has its kind, and a PVC that is Pending does not count", () => {
-    const { etcd, objects } = synthesize({ backup: backups[2] });
+    const { etcd, objects } = synthesize({ new: true, backup: backups[2] });
     expect(etcd.workload.toJson().spec.volumeClaimTemplates[0]).toMatchObject({
       apiVersion: "v1",
       kind: "PersistentVolumeClaim",
     });
     const claim = objects.find(({ kind }) => kind === "PersistentVolumeClaim");
-    expect(claim.metadata.annotations).toEqual({ "argocd.argoproj.io/ignore-healthcheck": "true" });
+    expect(claim.metadata.annotations).toMatchObject({ "argocd.argoproj.io/ignore-healthcheck": "true" });
   });
+});
+
+describe("what cannot be replaced is kept by Argo CD, Flux and Helm", () => {
+  const KEPT = {
+    "argocd.argoproj.io/sync-options": expect.stringContaining("Prune=false,Delete=false"),
+    "kustomize.toolkit.fluxcd.io/prune": "disabled",
+    "helm.sh/resource-policy": "keep",
+  };
+  const keptOf = ({ objects }) => objects.filter(({ metadata }) => metadata.annotations["helm.sh/resource-policy"]);
+
+  test("the Namespace, the CA and the PVC for snapshots, and nothing that an update removes by a commit", () => {
+    const kept = keptOf(synthesize({ ...TLS, new: true, backup: { schedule: "@daily" } }));
+    expect(kept.map(objectKey)).toEqual([
+      "Namespace etcd",
+      "Certificate etcd-issuer-ca-1",
+      "PersistentVolumeClaim etcd-backups",
+    ]);
+    for (const { metadata } of kept) expect(metadata.annotations).toMatchObject(KEPT);
+  });
+
+  test("also with the lock file of an earlier release, before any update", () => {
+    const release = join(__dirname, "../releases/0.7.0");
+    const [props, file] = ["props.json", "etcd.lock.json"].map((name) => join(release, name));
+    const { namespace } = readLock(file).spec;
+    const kept = keptOf(synthesize({ ...JSON.parse(readFileSync(props, "utf8")), lock: file }, namespace));
+    expect(kept.map(objectKey)).toContain("Certificate etcd-issuer-ca-1");
+  });
+
+  test("together with the user's other sync options", () => {
+    const annotations = { "argocd.argoproj.io/sync-options": "Prune=confirm,Validate=false" };
+    const ca = keptOf(synthesize({ ...TLS, new: true, commonMetadata: { annotations } })).at(-1);
+    expect(ca.metadata.annotations["argocd.argoproj.io/sync-options"]).toBe("Validate=false,Prune=false,Delete=false");
+  });
+});
+
+test("a lock file that cannot be written is explained", () => {
+  mkdirSync(`${lock}.tmp`);
+  expect(() => synthesize({ new: true })).toThrow(/^ETCD_LOCK_FILE: .* cannot be written .*#test-a-chart/);
 });

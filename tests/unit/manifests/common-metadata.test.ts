@@ -1,11 +1,11 @@
 import { classify, parseIssuer, parseSpec, restartingKeys } from "../../../config";
-import { allObjects, settledObjects } from "../../../construct/objects";
+import { firstObjects } from "../../../construct/objects";
 import { renderIssuer } from "../../../manifests";
 import { CA_B } from "./pem";
 
 const commonMetadata = { labels: { team: "db" }, annotations: { contact: "ann" } };
 const specOf = (config) => parseSpec(config).spec;
-const render = (config) => allObjects(specOf(config), settledObjects(specOf(config), config.tls && CA_B));
+const render = (config) => firstObjects({ spec: specOf(config), trusted: config.tls && CA_B });
 
 /** The values of these keys at any depth. */
 function valuesOf(value, ...keys) {

@@ -3,8 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
 import { run } from "../../../../commands/synth/command";
-import { readStackFile } from "../../../../commands/synth/stack-file";
-import { DEFAULT_CONTAINER, type KubeObject, POD_DEFAULTS, TEMPLATE_HASH } from "../../../../manifests";
+import { rawConfig } from "../../../../commands/synth/stack-file";
+import { parseSpec } from "../../../../config";
+import type { KubeObject } from "../../../../manifests";
+import { newCluster, withoutLockId } from "../../construct/new-cluster";
 import { CA_A, CA_B } from "../../manifests/pem";
 import { captured } from "../captured";
 import { pulumiWorkload } from "./pulumi-workload";
@@ -21,7 +23,8 @@ beforeAll(() => {
   writeFileSync(inFolder("b.pem"), CA_B);
 });
 
-const synth = (...args: string[]) => captured((streams) => run(args, streams));
+const command = (...args: string[]) => captured((streams) => run(args, streams));
+const synth = (...args: string[]) => command(...args, "--lock", newCluster().lock, "--new");
 
 function stackFile(name: string, config: Record<string, unknown>): string {
   const keys = Object.entries(config).map(([key, value]) => [`etcd:${key}`, value]);
@@ -34,27 +37,13 @@ const objectsIn = (yaml: string) =>
   parseAllDocuments(yaml).flatMap((document) => (document.toJSON() ? [document.toJSON() as KubeObject] : []));
 const named = (objects: KubeObject[]) => objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`);
 
-/** The spec without the shutdown delay, the init container and the safe liveness probe, as docs/gitops.md says. */
-function withoutPodDefaults(workload: KubeObject): unknown {
-  const spec = JSON.parse(JSON.stringify(workload.spec));
-  const { metadata, spec: pod } = spec.template;
-  const [etcd] = pod.containers;
-  expect([etcd.lifecycle, pod.initContainers]).not.toContain(undefined);
-  expect(etcd.livenessProbe.httpGet.path).not.toBe("/livez");
-  delete etcd.lifecycle;
-  delete pod.initContainers;
-  etcd.livenessProbe.httpGet.path = "/livez";
-  for (const name of [POD_DEFAULTS, DEFAULT_CONTAINER]) delete metadata.annotations[name];
-  metadata.annotations[TEMPLATE_HASH] = expect.any(String);
-  return spec;
-}
+const specOf = (file: string) => parseSpec(rawConfig(join(STACKS, file))).spec;
 
-describe.each(stacks)("%s", (file) => {
+describe.each(stacks.filter((file) => !specOf(file).tls?.ca))("%s", (file) => {
   const path = join(STACKS, file);
-  const spec = readStackFile(path);
+  const spec = specOf(file);
 
-  const extent = spec.defaults ? "with the same hash" : "but for what only `defaults: 2` adds to the YAML";
-  test(`has the workload that Pulumi applies, ${extent}`, async () => {
+  test("has the workload that Pulumi applies, with the same hash", async () => {
     const { code, out } = await synth(path, "--ca", inFolder("a.pem"));
     expect(code).toBe(0);
     const applied = await pulumiWorkload(path, CA_A, spec.version);
@@ -62,8 +51,7 @@ describe.each(stacks)("%s", (file) => {
     // The API server adds these to Pulumi's.
     if (workload.kind === "StatefulSet")
       Object.assign(applied.spec.volumeClaimTemplates[0], { apiVersion: "v1", kind: "PersistentVolumeClaim" });
-    expect(workload.spec).toEqual(spec.defaults ? applied.spec : withoutPodDefaults(applied));
-    expect(workload.metadata.annotations).toBeUndefined();
+    expect(workload.spec).toEqual(applied.spec);
     expect(out).not.toContain("pulumi.com/");
   });
 
@@ -72,7 +60,8 @@ describe.each(stacks)("%s", (file) => {
     const target = inFolder(file);
     await synth(path, "--ca", inFolder("a.pem"), "-o", target);
     const files = readdirSync(target).map((name) => readFileSync(join(target, name), "utf8"));
-    const sorted = (objects: KubeObject[]) => [...objects].sort((a, b) => (named([a])[0]! < named([b])[0]! ? -1 : 1));
+    const sorted = (objects: KubeObject[]) =>
+      objects.map(withoutLockId).sort((a, b) => (named([a])[0]! < named([b])[0]! ? -1 : 1));
     expect(sorted(files.flatMap(objectsIn))).toEqual(sorted(objectsIn(out)));
   });
 
@@ -87,28 +76,24 @@ describe.each(stacks)("%s", (file) => {
   });
 });
 
-test("a cluster's own CA is only in the Pulumi state: the Secrets are named", async () => {
-  const { error } = await synth(join(STACKS, "Pulumi.hard-way.yaml"), "--ca", inFolder("a.pem"));
-  expect(error).toContain("Not included: Secret etcd-server-own-cert. It needs tls.crt, tls.key and ca.crt");
-  expect(error).not.toContain("etcd-trust-bundle");
+test("the copies of given Secrets are named", async () => {
+  const { error } = await synth(stackFile("given", { tls: { secrets: { server: "a", peer: "b", client: "c" } } }));
+  expect(error).toMatch(/Not included: Secret etcd-peer-\S+ It needs tls.crt, tls.key and ca.crt of the Secret b\./);
 });
 
-test("only with --new, members without data form a cluster", async () => {
-  const state = async (...more: string[]) => {
-    const { out } = await synth(join(STACKS, "Pulumi.dev.yaml"), ...more);
-    return objectsIn(out).find(({ metadata }) => metadata.name === "etcd-bootstrap")?.data;
-  };
-  expect(await state()).toMatchObject({ ETCD_INITIAL_CLUSTER_STATE: "existing" });
-  expect(await state("--new")).toMatchObject({ ETCD_INITIAL_CLUSTER_STATE: "new" });
-});
-
-test.each([
-  ["migrate", { migrate: { statefulSet: "old" } }],
-  ["backup.restore", { backup: { schedule: "@daily", restore: { snapshot: "etcd-20260101T030000Z.db" } } }],
-])("--new is refused with %s, because the members would begin without the data", async (key, config) => {
-  const { code, error } = await synth(stackFile("elsewhere", { ...BASE, ...config }), "--new");
-  expect(code).not.toBe(0);
-  expect(error).toContain(`--new cannot be used with etcd:${key}`);
+test("without --lock nothing is rendered, and the advice for a new cluster works", async () => {
+  const stack = join(STACKS, "Pulumi.dev.yaml");
+  const { code, out, error } = await command(stack, "--new");
+  expect([code, out]).toEqual([1, ""]);
+  expect(error).toContain(`\`npx pulumi-etcd-update --stack ${stack} --lock etcd.lock.json --write-lock\``);
+  const advice = /For a new cluster, add `(.*?)`/
+    .exec(error)[1]
+    .replace("etcd.lock.json", newCluster().lock)
+    .split(" ");
+  const state = async (...options: string[]) =>
+    objectsIn((await command(stack, ...options)).out).find(({ metadata }) => metadata.name === "etcd-bootstrap").data;
+  expect(await state(...advice)).toMatchObject({ ETCD_INITIAL_CLUSTER_STATE: "new" });
+  expect(await state(...advice.slice(0, -1))).toMatchObject({ ETCD_INITIAL_CLUSTER_STATE: "existing" });
 });
 
 test("has the Services, the NetworkPolicy, the PodMonitor and the CronJob that the config asks for", async () => {
@@ -120,7 +105,7 @@ test("has the Services, the NetworkPolicy, the PodMonitor and the CronJob that t
   );
 });
 
-test("names the files of an earlier run that nothing replaces", async () => {
+test("names the files of another cluster that nothing replaces", async () => {
   const target = inFolder("again");
   await synth(join(STACKS, "Pulumi.local.yaml"), "-o", target);
   const { error } = await synth(join(STACKS, "Pulumi.dev.yaml"), "-o", target);
@@ -142,8 +127,28 @@ test.each<[string, () => string[], string]>([
   ["a file without a certificate", () => [join(STACKS, "Pulumi.local.yaml"), "--ca", __filename], "in PEM"],
   ["no file", () => [], "one stack file is needed"],
   ["an unknown option", () => ["--walks"], "Unknown option '--walks'"],
+  [
+    "--walk",
+    () => ["--walk", "old.yaml", "new.yaml"],
+    "--walk was removed. Edit the stack file, and run pulumi-etcd-update",
+  ],
+  ["--old-ca", () => ["stack.yaml", "--old-ca=a.pem"], "--old-ca was removed. Edit the stack file"],
+  [
+    "--restore",
+    () => ["stack.yaml", "--restore", "a.db"],
+    "--restore was removed. Name the snapshot in etcd:backup.restore.snapshot",
+  ],
+  ["--stopped", () => ["stack.yaml", "--stopped"], "--stopped was removed. Name the snapshot"],
+  ["tls.ca", () => [join(STACKS, "Pulumi.hard-way.yaml")], "etcd:tls.ca: needs Pulumi"],
 ])("refuses %s", async (_, args, message) => {
   const { code, out, error } = await synth(...args());
   expect([code, out]).toEqual([1, ""]);
   expect(error).toContain(message);
+});
+
+test("what Kubernetes would refuse is written only with --no-validate", async () => {
+  const bad = stackFile("bad.yaml", { pod: { tolerations: [{ operator: "exists" }] } });
+  const error = expect.stringContaining('etcd:pod.tolerations[0].operator = "exists"');
+  expect(await synth(bad)).toEqual({ code: 1, out: "", error });
+  expect((await synth(bad, "--no-validate")).out).toContain("operator: exists");
 });

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readStackFile } from "../../../../commands/synth/stack-file";
+import { rawConfig } from "../../../../commands/synth/stack-file";
 import { parseSpec } from "../../../../config";
 
 const folder = mkdtempSync(join(tmpdir(), "stack-file-"));
@@ -9,7 +9,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 function read(content: string | Buffer) {
   writeFileSync(join(folder, "stack.yaml"), content);
-  return readStackFile(join(folder, "stack.yaml"));
+  return parseSpec(rawConfig(join(folder, "stack.yaml"))).spec;
 }
 
 const STACK =
@@ -23,9 +23,7 @@ test.each([
   ["UTF-16, as PowerShell writes it", utf16],
   ["UTF-16 in the other byte order", Buffer.from(utf16).swap16()],
 ])("a stack file with %s is read", (_, content) => {
-  expect(read(content)).toEqual(
-    parseSpec({ version: "3.7.3", replicas: 5, pod: { annotations: { note: "a\nb\n" } } }).spec,
-  );
+  expect(read(content)).toEqual(parseSpec({ replicas: 5, pod: { annotations: { note: "a\nb\n" } } }).spec);
 });
 
 test.each([

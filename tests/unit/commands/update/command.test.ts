@@ -28,7 +28,7 @@ test.each([
   [() => ["--stack", "stack.yaml"], "--stack needs --lock"],
   [() => ["--expect-no-changes"], "needs --preview"],
   [() => [], "has no cdk8s.yaml"],
-  [() => ["--app", "true"], "no EtcdCluster with a lock prop"],
+  [() => ["--app", "true"], "has no EtcdCluster"],
   [() => ["--app", "echo broken >&2; false"], "failed:\nbroken"],
   [() => app("a", "b"), "Pass --lock with one of"],
   [() => app("a", "a"), "Give each its own"],

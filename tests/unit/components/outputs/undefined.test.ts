@@ -8,6 +8,7 @@ import { isDeciding, isDecidingForIssuer, parseHosts, parseIssuer, parseSpec } f
 import { schemaOf, schemas } from "../../../../config/input";
 import { keyPath } from "../../../../config/problems";
 import { EtcdCluster as Construct } from "../../../../construct";
+import { newCluster, withoutLockId } from "../../construct/new-cluster";
 import { CA_A } from "../../manifests/pem";
 import { filled, holesOf } from "./holes";
 import { CLUSTERS, HOSTS } from "./samples";
@@ -64,9 +65,13 @@ describe("undefined is the same as an absent key", () => {
   });
 
   test("in the cdk8s construct", async () => {
+    jest.spyOn(console, "warn").mockImplementation(() => {});
     const synthesized = (props) =>
-      outcome(() => new Construct(Testing.chart(), "etcd", props).objects.map((object) => object.toJson()));
-    const own = [["ca"], ["new"], ["validate"]];
+      outcome(() => {
+        const { objects } = new Construct(Testing.chart(), "etcd", { ...props, ...newCluster() });
+        return objects.map((object) => withoutLockId(object.toJson()));
+      });
+    const own = [["ca"], ["validate"]];
     const property = fc.property(withHoles(CLUSTERS, CLUSTER), ({ args, holes }) => {
       expect(synthesized(filled(args, [...holes, ...own], undefined))).toStrictEqual(synthesized(args));
     });

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { OwnCa } from "../../../../components/certificates/own-ca";
 import { certificateOf, type EtcdSpec, parseSpec } from "../../../../config";
-import { allObjects, settledObjects } from "../../../../construct/objects";
+import { firstObjects } from "../../../../construct/objects";
 import { normalizeTrust } from "../../../../manifests";
 import { CA_A } from "../../manifests/pem";
 
@@ -26,7 +26,7 @@ export async function objectsFor(config: Fields): Promise<Objects> {
   const { spec } = parseSpec(config);
   const further = (spec.tls?.trustedCAs ?? []).flatMap((ca) => ("pem" in ca ? [ca.pem] : []));
   const trusted = spec.tls && normalizeTrust([CA_A, ...further].join("\n"));
-  const objects = allObjects(spec, settledObjects(spec, trusted)).map(({ apiVersion: _, ...object }) => {
+  const objects = firstObjects({ spec, trusted }).map(({ apiVersion: _, ...object }) => {
     const { kind, metadata } = object;
     return [`${kind} ${metadata.name.replace(spec.name, "etcd")}`, object] as const;
   });

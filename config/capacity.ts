@@ -4,9 +4,35 @@ import { DEFAULT_BACKUP } from "./input";
 import { chosenFlags } from "./setting-flags";
 import type { EtcdSpec } from "./types";
 
+const MI = 1024 ** 2;
 const GI = 1024 ** 3;
 const DEFAULT_QUOTA = 2 * GI;
+const LEAST_QUOTA = 16 * MI;
 const LEAST_BACKUP_GI = 16;
+
+/** The write-ahead log (etcd keeps five 64 MB files and preallocates a sixth), and 10% file system overhead. */
+const WAL = 6 * 64e6;
+const USABLE = 0.9;
+
+/** The size of a volume for a database of this size, in bytes. Defragmentation makes a second copy. */
+export function volumeFor(database: number, copies: 1 | 2 = 2): number {
+  return (copies * database + WAL) / USABLE;
+}
+
+/** Whether any quota leaves a volume of this size room for the log and for defragmentation. */
+export function holdsAnyQuota(size: string): boolean {
+  return quantityValue(size)! >= volumeFor(LEAST_QUOTA);
+}
+
+/**
+ * The largest quota that fits a volume; undefined if etcd's default does. A volume that the log alone can fill works
+ * only where it gets more than it asks for, so its size is no more than a hint.
+ */
+export function fittingQuota(size: string): string | undefined {
+  const volume = quantityValue(size)!;
+  const room = holdsAnyQuota(size) ? (USABLE * volume - WAL) / 2 : Math.max(LEAST_QUOTA, volume / 4);
+  return room < DEFAULT_QUOTA ? `${Math.floor(room / MI)}Mi` : undefined;
+}
 
 /** The database size, in bytes, at which members stop accepting writes. */
 export function quotaOf(spec: EtcdSpec): number {

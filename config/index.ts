@@ -1,6 +1,6 @@
 export { withoutUndefined } from "./absent";
 export { bugsOf, bugWarning, configuredAuth, configuredVersion } from "./bugs";
-export { mostData, newBackupSize, quotaOf } from "./capacity";
+export { fittingQuota, mostData, newBackupSize, quotaOf } from "./capacity";
 export {
   accessAfter,
   certificateLines,
@@ -77,7 +77,16 @@ export {
   withoutContents,
 } from "./problems";
 export { type QualifiedUser, qualifiedUsers } from "./qualified-users";
-export { electionTimes, hasFlag, isEtcdFlag, isServed, maintainsUsers, servableKeys, versionInTag } from "./rules";
+export {
+  electionTimes,
+  hasFlag,
+  isEtcdFlag,
+  isServed,
+  maintainsUsers,
+  newVolumeProblems,
+  servableKeys,
+  versionInTag,
+} from "./rules";
 export { same } from "./same";
 export { secretKeyProblems, secretValueRule } from "./secret-values";
 export { chosenFlags } from "./setting-flags";
@@ -95,6 +104,7 @@ export {
 } from "./source";
 export {
   CLUSTER_RESOURCE_NAMESPACE,
+  defaultQuota,
   hostSans,
   issuerRefOf,
   ownIssuerName,
@@ -104,9 +114,9 @@ export {
   type ParsedIssuer,
   parseHosts,
   parseIssuer,
-  parsePreviousSpec,
   parseSpec,
-  withStatelessVersion,
+  withDefaultQuota,
+  withKeptQuota,
 } from "./spec";
 export { type StackKeys, stackKeys } from "./stack-keys";
 export { suggestion } from "./suggestion";

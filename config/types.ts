@@ -13,8 +13,11 @@ export type * from "./types-tls";
  * field.
  */
 export interface EtcdSpec {
-  /** The set of defaults that has been applied to the other fields. Absent: the first set. */
-  defaults?: 2;
+  /**
+   * The keys that the config does not set, and whose default a running cluster may not get. It is no part of what the
+   * cluster should be, so `same` and `diffSpecs` ignore it.
+   */
+  defaulted?: DefaultedKey[];
   /** Name of the cluster, its workload and its client Service. DNS label, at most 52 characters. */
   name: string;
   namespace: string;
@@ -366,3 +369,6 @@ export type Scheme = "http" | "https";
 
 /** What the liveness probe of a member checks. */
 export type Liveness = "read" | "process" | "leader";
+
+/** `settings.autoCompaction.retention`, `settings.quota` and `tls.peer.membersOnly`. */
+export type DefaultedKey = "retention" | "quota" | "membersOnly";

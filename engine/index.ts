@@ -69,7 +69,6 @@ export {
   forgetCluster,
   guardBootstrap,
   isUnbound,
-  livenessOf,
   markVolumes,
   mustRemakeBackupClaim,
   ownBackupVolume,
@@ -77,7 +76,7 @@ export {
 } from "./data";
 export * from "./driver";
 export { destroyHosts, type HandedCertificates, type HandedLeaf, type HostsRequest, runningUser } from "./hosts";
-export { clearLeftPlace, findSeeded, foreignClaimsWarning, isUnformed, isVacant } from "./operations/create";
+export { clearLeftPlace, findSeeded, foreignClaimsWarning, isUnformed, isVacant, keptQuota } from "./operations/create";
 export { abortMigration, hasVoted, isMigrating, leaveMigration, withLiveMigration } from "./operations/migrate";
 export {
   type Cost,

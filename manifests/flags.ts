@@ -133,3 +133,21 @@ function sortedFlags(chosen: Record<string, string>): string[] {
   const names = Object.keys(chosen).sort();
   return names.map((name) => `--${name}=${chosen[name]}`);
 }
+
+/** The values of the flags among these arguments, by name. */
+export function flagsByName(args: string[]): Record<string, string> {
+  return Object.fromEntries(
+    args.flatMap((arg) => [/^--([^=]+)=?(.*)$/s.exec(arg)?.slice(1)].filter((pair) => pair !== undefined)),
+  );
+}
+
+/** The part of a pod's spec that has etcd's flags. */
+export interface PodArguments {
+  containers?: { name?: string; command?: string[]; args?: string[] }[];
+}
+
+/** etcd's flags in a member's pod or its template. */
+export function podFlags({ containers = [] }: PodArguments = {}): Record<string, string> | undefined {
+  const { command = [], args } = containers.find(({ name }) => name === "etcd") ?? {};
+  return args && flagsByName([...command, ...args]);
+}

@@ -20,7 +20,6 @@ import { EtcdNamespace } from "./namespace";
 import { MemberNetworkPolicy } from "./network-policy";
 import { MemberMonitor } from "./pod-monitor";
 import { RestoreJob, type WriteTask, writePod } from "./restore";
-import { addRestoreByHand, type RestoreByHand } from "./restore-by-hand";
 import { MemberRules } from "./rules";
 import { ClientService, HeadlessService, MemberService, PeerService } from "./services";
 import { readerPod, type SaveTask, type StoppedVolume, savePod } from "./stopped-volume";
@@ -60,6 +59,7 @@ export {
 export { CERT_MANAGER } from "./certificate";
 export { recordedClaimMetadata, withCommonMetadata } from "./common-metadata";
 export { DNS_PORTS } from "./egress-policies";
+export { podFlags } from "./flags";
 export * from "./hosts";
 export { COMPONENT, clusterLabels, labels, memberSelector } from "./labels";
 export { fullName, objectKey, pulumiId } from "./object-names";
@@ -156,11 +156,6 @@ export function renderBackup(spec: EtcdSpec): KubeObject[] {
 /** The Job that takes a snapshot before an update. */
 export function renderBackupJob(spec: MemberSpec, backup: BackupSpec, options: SingleBackup): KubeObject {
   return synthesizeOne(spec, (scope) => new BackupJob(scope, "backup-job", spec, backup, options));
-}
-
-/** The pods and PVCs for restoring a snapshot without Pulumi. */
-export function renderRestoreByHand(spec: EtcdSpec, task: RestoreByHand): KubeObject[] {
-  return synthesize(spec, (scope) => addRestoreByHand(scope, spec, task));
 }
 
 /** The Job that restores data alongside the members, and runs a trial etcd on it. */

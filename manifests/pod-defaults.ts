@@ -12,9 +12,9 @@ export function podDefaultsFor(release: number): PodDefaults {
   return { awaitsAddress: true, ...(release >= SLEEPS_SINCE && { shutdownDelaySeconds: SHUTDOWN_DELAY_SECONDS }) };
 }
 
-/** The defaults in GitOps YAML, where the Kubernetes version is unknown. */
-export function offlinePodDefaults({ defaults }: Pick<MemberSpec, "defaults">): PodDefaults | undefined {
-  return defaults && podDefaultsFor(SLEEPS_SINCE);
+/** The defaults in GitOps YAML, where the Kubernetes version is unknown. Members on hosts have no pods. */
+export function offlinePodDefaults({ hosts }: Pick<MemberSpec, "hosts">): PodDefaults | undefined {
+  return hosts ? undefined : podDefaultsFor(SLEEPS_SINCE);
 }
 
 /** Pod template: the defaults with which it was rendered, as JSON. */

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../config/schema.json
 # For development: one small member without TLS. The cluster is unavailable while its only member restarts.
 config:
-  etcd:defaults: 2
   etcd:name: etcd
   etcd:namespace: etcd-dev
   etcd:replicas: 1

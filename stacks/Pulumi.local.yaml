@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../config/schema.json
 # The cluster that `make demo` starts on this machine: three members, with mTLS from an issuer of their own.
 config:
-  etcd:defaults: "2"
   etcd:name: etcd
   etcd:namespace: etcd
   etcd:replicas: "3"

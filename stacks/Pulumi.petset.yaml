@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../config/schema.json
 # Three members with mTLS that a PetSet runs. The Kubernetes cluster needs KubeDB's PetSet operator, and cert-manager.
 config:
-  etcd:defaults: 2
   etcd:name: etcd
   etcd:namespace: etcd-petset
   etcd:replicas: 3

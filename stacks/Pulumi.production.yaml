@@ -8,13 +8,12 @@
 #   kubectl -n etcd-production create secret generic s3-credentials \
 #     --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
 config:
-  etcd:defaults: 2
   etcd:name: etcd
   etcd:namespace: etcd-production
   etcd:createNamespace: false
   etcd:replicas: 5
   # A new cluster gets the package's default version of etcd, and a running one keeps its own.
-  # Set this to upgrade, which restarts the members, and for pulumi-etcd-synth, which has no state.
+  # Set this to upgrade, which restarts the members.
   # etcd:version: 3.7.5
   etcd:storage:
     size: 20Gi

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../config/schema.json
 # For a first run from a clone (docs/install.md): three small members, which keep serving while you add TLS.
 config:
-  etcd:defaults: 2
   etcd:name: etcd
   etcd:namespace: etcd-quickstart
   etcd:replicas: 3

@@ -2,7 +2,6 @@
 # Like production, but smaller. Certificates have a short lifetime, so that problems with their renewal show up here
 # first.
 config:
-  etcd:defaults: 2
   etcd:name: etcd
   etcd:namespace: etcd-staging
   etcd:replicas: 3

@@ -4,7 +4,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 /** The arguments of `EtcdCluster`: the keys of the stack config. All of them are optional. */
 export interface EtcdClusterArgs {
-  /** Selects a set of defaults that later releases never change. Keys that you set take precedence. We recommend `2`. It lists only the Service in the `endpoints` output, keeps an hour of history, prefers a separate zone for each member, accepts only members on the peer port, and gives applications PKCS#8 keys. It also sets `pod.liveness` to `process`, and adds the shutdown delay to GitOps YAML. Setting it on a running cluster triggers a rolling restart. Default: 1. */
+  /** @deprecated Has no effect, and can be removed. */
   defaults?: number | undefined;
   /** Name of the cluster, its workload and its client Service. It must be a DNS label of at most 52 characters, and cannot be changed after creation. Default: `"etcd"`. */
   name?: string | undefined;
@@ -196,7 +196,7 @@ export interface TrustedCAArgs {
 }
 
 export interface PeerArgs {
-  /** Whether port 2380 accepts only members, rather than any certificate from a trusted CA. Members are recognized by the first member's name, which is in all their certificates. Default: true with `tls.issuer`, otherwise false. `defaults: 2` also turns it on with `tls.issuerRef` and `tls.ca`, unless clients share the server's certificate. With `defaults: 2`, it stays off if another key conflicts with it, such as `migrate`. */
+  /** Whether port 2380 accepts only members, rather than any certificate from a trusted CA. Members are recognized by the first member's name, which is in all their certificates. Default: true, except with `tls.secrets`, if clients share a server certificate that is not from `tls.issuer`, or if another key conflicts with it, such as `migrate`. */
   membersOnly?: pulumi.Input<boolean> | undefined;
 }
 
@@ -270,7 +270,7 @@ export interface CertificatePrivateKeyArgs {
   algorithm?: pulumi.Input<"RSA" | "ECDSA" | "Ed25519"> | undefined;
   /** Key size in bits: 2048 to 8192 for RSA, and 256, 384 or 521 for ECDSA. Omit it for Ed25519. Default: 2048 for RSA, 256 for ECDSA. */
   size?: pulumi.Input<number> | undefined;
-  /** Private key encoding, `PKCS1` or `PKCS8`. Ed25519 always uses `PKCS8`. Default: `PKCS1`, but `defaults: 2` selects `PKCS8` for the certificates of `tls.clients`. */
+  /** Private key encoding, `PKCS1` or `PKCS8`. Ed25519 always uses `PKCS8`. Default: `PKCS8` in `tls.clients`, otherwise `PKCS1`. */
   encoding?: pulumi.Input<"PKCS1" | "PKCS8"> | undefined;
   /** With `Always`, every new certificate gets a new key. With `Never`, the key is reused, and its algorithm and size cannot be changed. It cannot be set with `tls.ca`, which keeps a key until `tls.rotate`, the algorithm or the size changes. Default: `"Always"`. */
   rotationPolicy?: pulumi.Input<"Always" | "Never"> | undefined;
@@ -409,9 +409,9 @@ export interface SettingsArgs {
   httpPort?: pulumi.Input<number> | undefined;
   /** Defragments a member's database at startup if that frees at least this much, such as `500Mi`. Startup takes longer, but no client is blocked. Without disk space for a second copy of the database, the member does not start. Default: never. */
   defragmentAtStart?: pulumi.Input<string> | undefined;
-  /** Maximum database size, as a Kubernetes quantity. At this size, etcd rejects writes until space is freed. You cannot lower it so far that the database would fill more than 90 % of it. etcd recommends at most 8Gi. Default: 2Gi. */
+  /** Maximum database size, as a Kubernetes quantity. At this size, etcd rejects writes until space is freed. You cannot lower it so far that the database would fill more than 90 % of it. etcd recommends at most 8Gi. Default: 2Gi, or on Kubernetes the most that fits `storage.size` when the cluster is created. */
   quota?: pulumi.Input<string> | undefined;
-  /** Regularly discards old key revisions. Without it, the history fills the quota unless clients compact it. Off by default; `defaults: 2` turns it on (see `retention`). */
+  /** Regularly discards old key revisions. Without it, the history fills the quota unless clients compact it. */
   autoCompaction?: AutoCompactionArgs | undefined;
   /** Number of writes after which a member takes a Raft snapshot and truncates its log. This is not a backup. Default: 10000, or 100000 in etcd 3.5. */
   snapshotCount?: pulumi.Input<number> | undefined;
@@ -443,7 +443,7 @@ export interface CorruptionCheckArgs {
 export interface AutoCompactionArgs {
   /** Whether `retention` is a duration (`periodic`) or a number of revisions (`revision`). Default: `periodic`. */
   mode?: pulumi.Input<"periodic" | "revision"> | undefined;
-  /** How much history to keep: a Go duration or a number of hours, or a number of revisions in `revision` mode. `0` keeps everything. Default: `0`. With `defaults: 2` it is `1h`, unless `mode` is `revision`, `migrate` is set, or `extraArgs` has a compaction flag. */
+  /** How much history to keep: a Go duration or a number of hours, or a number of revisions in `revision` mode. `0` keeps everything. Default: `1h`, unless `mode` is `revision`, `migrate` is set, or `extraArgs` has a compaction flag. If running members keep more history than that, the preview stops until you set this key. */
   retention?: pulumi.Input<string | number> | undefined;
 }
 
@@ -595,7 +595,7 @@ export interface ServiceArgs {
   type?: pulumi.Input<"ClusterIP" | "NodePort" | "LoadBalancer"> | undefined;
   /** Whether each member also gets its own Service (`<name>-0` and so on), for external clients that connect to every member. These Services have the same settings, except `nodePort`. Default: false. */
   perMember?: boolean | undefined;
-  /** Whether the `endpoints` output lists only the Service, which always routes to a ready member. Otherwise it also lists the pods, and a request may stall on a restarting pod. Default: false, or true with `defaults: 2`. */
+  /** Whether the `endpoints` output lists only the Service, which always routes to a ready member. Otherwise it also lists the pods, and a request may stall on a restarting pod. Default: true. */
   stableEndpoints?: pulumi.Input<boolean> | undefined;
   /** Whether members dial each other through per-member ClusterIP Services (`<name>-0-peer` and so on), so that restarts need not wait for DNS caches. Changing it reissues the peer certificate, which restarts the members only if `tls.restartPolicy` is `Always`. With TLS, the network must preserve the source IP of connections to Services. Default: false. */
   stablePeers?: boolean | undefined;
@@ -650,7 +650,7 @@ export interface PodArgs {
   nodeSelector?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Affinity of the pods. Default: a separate node for each member if possible. `podAntiAffinity` replaces that default. */
   affinity?: pulumi.Input<core.v1.Affinity> | undefined;
-  /** How members are spread over zones or nodes. A constraint without a `labelSelector` selects the members of this cluster. Default: none, but with `defaults: 2` members prefer separate zones. Set `[]` to turn that off. */
+  /** How members are spread over zones or nodes. A constraint without a `labelSelector` selects the members of this cluster. Default: members prefer separate zones. Set `[]` to turn that off. */
   topologySpreadConstraints?: pulumi.Input<pulumi.Input<core.v1.TopologySpreadConstraint>[]> | undefined;
   /** Tolerations for the members. */
   tolerations?: pulumi.Input<pulumi.Input<core.v1.Toleration>[]> | undefined;
@@ -664,9 +664,9 @@ export interface PodArgs {
   automountServiceAccountToken?: pulumi.Input<boolean> | undefined;
   /** Security context of the pods. Its fields override the defaults, which meet the `restricted` Pod Security Standard. `null` removes a field, for platforms that assign the user and group themselves. */
   securityContext?: pulumi.Input<core.v1.PodSecurityContext> | undefined;
-  /** What the liveness probe checks: that the member can `read` its database, only that its `process` responds, or that it has a `leader`. `leader` lets clients of a partitioned member fail over, but also restarts the surviving members after quorum loss. A member cannot read during defragmentation, so with `read` or `leader` Kubernetes kills it if that takes over 2 minutes. Default: `process` with `defaults: 2` and for new clusters that Pulumi creates. Otherwise a running cluster keeps its probe, and GitOps YAML gets `read`. */
+  /** What the liveness probe checks: that the member can `read` its database, only that its `process` responds, or that it has a `leader`. `leader` lets clients of a partitioned member fail over, but also restarts the surviving members after quorum loss. A member cannot read during defragmentation, so with `read` or `leader` Kubernetes kills it if that takes over 2 minutes. Default: `process`. */
   liveness?: pulumi.Input<"read" | "process" | "leader"> | undefined;
-  /** Seconds (at most 30) that a member keeps serving after its pod starts terminating, so that Services stop routing to it first. Increase it behind a load balancer. Requires Kubernetes 1.30 or later, where the default is 2. Members running without a delay get that default at their next rolling restart. GitOps YAML gets it only with `defaults: 2`. */
+  /** Seconds (at most 30) that a member keeps serving after its pod starts terminating, so that Services stop routing to it first. Increase it behind a load balancer. Requires Kubernetes 1.30 or later, where the default is 2. Members running without a delay get that default at their next rolling restart. */
   shutdownDelaySeconds?: pulumi.Input<number> | undefined;
   /** Containers that run before etcd starts. */
   initContainers?: pulumi.Input<pulumi.Input<core.v1.Container>[]> | undefined;
@@ -698,7 +698,7 @@ export interface ResourcesArgs {
 }
 
 export interface StorageArgs {
-  /** Size of each member's volume, as a Kubernetes quantity. You can increase it if the StorageClass allows expansion: the volumes are expanded online. Default: `"8Gi"`. */
+  /** Size of each member's volume, as a Kubernetes quantity. You can increase it if the StorageClass allows expansion: the volumes are expanded online, and the quota stays. Default: `"8Gi"`. */
   size?: pulumi.Input<string> | undefined;
   /** StorageClass of the members' volumes. Default: the default StorageClass. `""` means no class. Changing it gives each member a new volume, one at a time, and the member resyncs from its peers. */
   class?: pulumi.Input<string> | undefined;

@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 /** The arguments of `EtcdHosts`, except for the certificates that the program supplies. */
 export interface EtcdHostsKeys {
-  /** Selects a set of defaults that later releases never change. Keys that you set take precedence. We recommend `2`. It keeps an hour of history, turns `protect` on, and gives `tls.clients` keys in PKCS#8. With `tls.ca`, it also accepts only members on the peer port. Setting it on a running cluster triggers a rolling restart. Default: 1. */
+  /** @deprecated Has no effect, and can be removed. */
   defaults?: number | undefined;
   /** Name of the cluster. It must be a DNS label of at most 52 characters, and cannot be changed after creation. Default: `"etcd"`. */
   name?: string | undefined;
@@ -33,15 +33,15 @@ export interface EtcdHostsKeys {
   configDir?: pulumi.Input<string> | undefined;
   /** Name of the systemd unit. It cannot be changed after creation. Default: `"etcd"`. */
   service?: string | undefined;
-  /** `true` adopts an etcd already running on the hosts, installed by hand or from a package, and keeps its data and members. An owner ID, as shown in the preview, adopts a cluster from another stack or a lost state. Remove the key afterwards: while it is `true`, `defaults: 2` does not turn on `tls.peer.membersOnly`. */
+  /** `true` adopts an etcd already running on the hosts, installed by hand or from a package, and keeps its data and members. An owner ID, as shown in the preview, adopts a cluster from another stack or a lost state. Remove the key afterwards. */
   adopt?: boolean | string | undefined;
   /** Names of the changes that an adoption may make, as its preview prints them. Any other change stops the preview. Remove the key together with `adopt`. */
   acceptChanges?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`. Default: false, or true with `defaults: 2`. */
+  /** Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`. Default: true. */
   protect?: boolean | undefined;
   /** Lets a cluster start empty after all hosts have lost their data. The preview prints the value, which works only once. */
   discardData?: pulumi.Input<string> | undefined;
-  /** Whether `installScripts` and `cloudInits` start a new cluster only if all hosts confirm that they have no data. A change rewrites both outputs, which may replace machines. Default: `true`, or `false` in a stack created by a release without this key. */
+  /** Whether a host's install script and user data start a new cluster only if all hosts confirm that they have no data. A change applies only to hosts that are added later. Default: `true`. */
   rollCall?: pulumi.Input<boolean> | undefined;
   /** System user that etcd runs as. It is created if missing. Changing it triggers a rolling restart. An adopted cluster keeps its user unless you set this key. Default: `"etcd"`. */
   user?: pulumi.Input<string> | undefined;
@@ -80,7 +80,7 @@ export interface HostTrustedCAArgs {
 }
 
 export interface HostPeerArgs {
-  /** Whether port 2380 accepts only members, rather than any certificate from a trusted CA. Default: false. `defaults: 2` turns it on with `tls.ca`, unless `adopt` is `true`, clients share the server's certificate, or `extraArgs` restricts the peers. */
+  /** Whether port 2380 accepts only members, rather than any certificate from a trusted CA. Default: true with `tls.ca` or `caKey`, unless the cluster was adopted without it, clients share the server's certificate, or `extraArgs` restricts the peers. */
   membersOnly?: pulumi.Input<boolean> | undefined;
 }
 
@@ -146,7 +146,7 @@ export interface HostCertificatePrivateKeyArgs {
   algorithm?: pulumi.Input<"RSA" | "ECDSA" | "Ed25519"> | undefined;
   /** Key size in bits: 2048 to 8192 for RSA, and 256, 384 or 521 for ECDSA. Omit it for Ed25519. Default: 2048 for RSA, 256 for ECDSA. */
   size?: pulumi.Input<number> | undefined;
-  /** Private key encoding, `PKCS1` or `PKCS8`. Ed25519 always uses `PKCS8`. Default: `PKCS1`, but `defaults: 2` selects `PKCS8` for the certificates of `tls.clients`. */
+  /** Private key encoding, `PKCS1` or `PKCS8`. Ed25519 always uses `PKCS8`. Default: `PKCS8` in `tls.clients`, otherwise `PKCS1`. */
   encoding?: pulumi.Input<"PKCS1" | "PKCS8"> | undefined;
   /** With `Always`, every new certificate gets a new key. With `Never`, the key is reused, and its algorithm and size cannot be changed. It cannot be set with `tls.ca`, which keeps a key until `tls.rotate`, the algorithm or the size changes. Default: `"Always"`. */
   rotationPolicy?: pulumi.Input<"Always" | "Never"> | undefined;
@@ -362,9 +362,9 @@ export interface HostSettingsArgs {
   httpPort?: pulumi.Input<number> | undefined;
   /** Defragments a member's database at startup if that frees at least this much, such as `500Mi`. Startup takes longer, but no client is blocked. Without disk space for a second copy of the database, the member does not start. Default: never. */
   defragmentAtStart?: pulumi.Input<string> | undefined;
-  /** Maximum database size, as a Kubernetes quantity. At this size, etcd rejects writes until space is freed. You cannot lower it so far that the database would fill more than 90 % of it. etcd recommends at most 8Gi. Default: 2Gi. */
+  /** Maximum database size, as a Kubernetes quantity. At this size, etcd rejects writes until space is freed. You cannot lower it so far that the database would fill more than 90 % of it. etcd recommends at most 8Gi. Default: 2Gi, or on Kubernetes the most that fits `storage.size` when the cluster is created. */
   quota?: pulumi.Input<string> | undefined;
-  /** Regularly discards old key revisions. Without it, the history fills the quota unless clients compact it. Off by default; `defaults: 2` turns it on (see `retention`). */
+  /** Regularly discards old key revisions. Without it, the history fills the quota unless clients compact it. */
   autoCompaction?: HostAutoCompactionArgs | undefined;
   /** Number of writes after which a member takes a Raft snapshot and truncates its log. This is not a backup. Default: 10000, or 100000 in etcd 3.5. */
   snapshotCount?: pulumi.Input<number> | undefined;
@@ -396,6 +396,6 @@ export interface HostCorruptionCheckArgs {
 export interface HostAutoCompactionArgs {
   /** Whether `retention` is a duration (`periodic`) or a number of revisions (`revision`). Default: `periodic`. */
   mode?: pulumi.Input<"periodic" | "revision"> | undefined;
-  /** How much history to keep: a Go duration or a number of hours, or a number of revisions in `revision` mode. `0` keeps everything. Default: `0`. With `defaults: 2` it is `1h`, unless `mode` is `revision`, `migrate` is set, or `extraArgs` has a compaction flag. */
+  /** How much history to keep: a Go duration or a number of hours, or a number of revisions in `revision` mode. `0` keeps everything. Default: `1h`, unless `mode` is `revision`, `migrate` is set, or `extraArgs` has a compaction flag. If running members keep more history than that, the preview stops until you set this key. */
   retention?: pulumi.Input<string | number> | undefined;
 }

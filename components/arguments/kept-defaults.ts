@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { DEFAULT_VERSION, type EtcdSpec, type Liveness, parseSpec } from "../../config";
+import { DEFAULT_VERSION, type EtcdSpec, parseSpec, withDefaultQuota } from "../../config";
 import { isDeferred } from "./inputs";
 import { readingArgsOf } from "./run-error";
 
@@ -22,14 +22,13 @@ export function offeredVersion({
 /** Defaults that a stack keeps, because changing them would restart its members or change a volume. */
 export interface KeptDefaults {
   defaultVersion: pulumi.Output<string | undefined>;
-  liveness: pulumi.Output<Liveness | undefined>;
+  defaultQuota: pulumi.Output<string | undefined>;
   backupSize: pulumi.Output<string | undefined>;
 }
 
 interface Known {
   version?: unknown;
   image?: unknown;
-  pod?: { liveness?: Liveness };
   backup?: { volume?: { size?: string } };
 }
 
@@ -42,23 +41,22 @@ export function withKeptDefaults(
 ): pulumi.Output<EtcdSpec> {
   return pulumi.all([pulumi.output(spec) as pulumi.Output<EtcdSpec>, args]).apply(([offered, given]) => {
     const known: Known = given;
-    const { pod, backup } = known;
+    const { backup } = known;
     const isSized = !(offered.backup?.volume && "size" in offered.backup.volume) || backup?.volume?.size != null;
     // Read only the outputs that are needed, because a preview treats an absent output as unknown.
     const open = pulumi.output({
       version: offeredVersion(known) ? kept.defaultVersion : undefined,
-      liveness: pod?.liveness == null && !offered.defaults ? kept.liveness : undefined,
+      quota: kept.defaultQuota,
       size: isSized ? undefined : kept.backupSize,
     });
-    return open.apply(({ version, liveness, size }) => {
+    return open.apply(({ version, quota, size }) => {
       const whole = {
         ...known,
         createNamespace: offered.createNamespace,
         ...(version && { version }),
-        ...(liveness && { pod: { ...pod, liveness } }),
         ...(size && { backup: { ...backup, volume: { ...backup?.volume, size } } }),
       };
-      return readingArgsOf(component, () => parseSpec(whole).spec);
+      return readingArgsOf(component, () => withDefaultQuota(parseSpec(whole).spec, quota));
     });
   });
 }

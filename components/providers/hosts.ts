@@ -36,13 +36,14 @@ import {
   UNKNOWN,
 } from "./base";
 import { endWithEngine } from "./engine-connection";
+import { keepPeers, type PeerInputs } from "./hosts-peers";
 import { keepUser, type UserInputs } from "./hosts-user";
 import { keepVersion, type VersionInputs } from "./hosts-version";
 import { EngineReport } from "./report";
 import type { Session } from "./session";
 import { awaitValidity } from "./validity";
 
-interface HostsInputs extends AwaitingInputs, VersionInputs, UserInputs {
+interface HostsInputs extends AwaitingInputs, VersionInputs, UserInputs, PeerInputs {
   owner: string;
   /** PEM. */
   ca?: string;
@@ -86,9 +87,10 @@ export const hostRollout: Methods<HostsInputs, Ports> = {
       return {};
     }
     const user = await keepUser(own, olds, given);
-    const asked = { ...given, ...user };
+    const peers = keepPeers(olds, { ...given, ...user });
+    const asked = { ...given, ...user, ...peers };
     const ports = withPrevious(user.spec ? portsOf(asked, session) : own, olds, asked, session);
-    const kept = { ...user, ...(await keepVersion(ports, olds, asked)) };
+    const kept = { ...user, ...peers, ...(await keepVersion(ports, olds, asked)) };
     const news = { ...given, ...kept };
     if (goneHosts(news).length > 0) return { ...kept, ...checkGivenUp(ports, olds, news) };
     const missing = await pendingPrerequisites(ports, news);

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { CodedError, type EtcdSpec, type Liveness, same } from "../../config";
+import { CodedError, type EtcdSpec, same } from "../../config";
 import {
   assertOwner,
   assertOwnNamespace,
@@ -17,7 +17,7 @@ import {
   findExisting,
   foreignClaimsWarning,
   keepForeignFields,
-  livenessOf,
+  keptQuota,
   objectsOf,
   reclaimFields,
   shareFields,
@@ -56,8 +56,11 @@ interface IdentityInputs extends CommonInputs, Preflight, Corrections {
    * to it.
    */
   defaultVersion?: string;
-  /** The default for `pod.liveness`. It matches the running members, so that it causes no restart. */
-  liveness?: Liveness;
+  /**
+   * The default for `settings.quota`; absent if that is etcd's own. The program passes the one that fits the volumes, and
+   * `check` prefers that of a running cluster.
+   */
+  defaultQuota?: string | undefined;
   /**
    * The default for `backup.volume.size`. The program passes one for a new volume; `check` prefers an existing PVC's
    * size.
@@ -130,7 +133,8 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     }
     const isOpen = defaultVersion !== undefined && (olds.defaultVersion === undefined || adopts);
     const running = isOpen ? await deployedVersion(ports, place) : undefined;
-    const workload = olds.ownerId === undefined || adopts ? await live : undefined;
+    const isKnown = olds.ownerId !== undefined && !adopts && !session.isUnrecorded;
+    const lastQuota = isKnown ? { quota: olds.defaultQuota } : undefined;
     const isSizeOpen = backupSize !== undefined && (olds.backupSize === undefined || adopts);
     const { formerService, backupClass, seeded, ...found } = await corrections;
     if (olds.place && !formerService) await assertUnmoved(ports, olds.place, place, coming, news.recorded);
@@ -154,7 +158,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
       existing: await existing,
       failedWrites: coming && (await findFailedWrites(ports, objectsOf(coming), news, session)),
       defaultVersion: running ?? defaultVersion,
-      ...(workload && { liveness: livenessOf(workload) }),
+      ...(coming && { defaultQuota: await keptQuota(new Cluster(ports, coming), lastQuota) }),
       backupSize: (isSizeOpen ? await deployedBackupSize(ports, place) : undefined) ?? backupSize,
     };
   },
@@ -181,7 +185,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     contested: olds.contested,
     existing: olds.existing,
     defaultVersion: olds.defaultVersion ?? news.defaultVersion,
-    ...(news.place && { liveness: olds.liveness ?? (olds.ownerId === undefined ? "process" : "read") }),
+    defaultQuota: olds.ownerId === undefined ? news.defaultQuota : olds.defaultQuota,
     backupSize: news.backupSize && (olds.backupSize ?? news.backupSize),
   }),
 
@@ -189,7 +193,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
   diff: (olds, news) =>
     olds.stack !== news.stack ||
     olds.defaultVersion !== news.defaultVersion ||
-    olds.liveness !== news.liveness ||
+    olds.defaultQuota !== news.defaultQuota ||
     olds.backupSize !== news.backupSize ||
     olds.rollCall !== news.rollCall ||
     olds.stop !== news.stop ||

@@ -1,14 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 import {
+  defaultQuota,
   type EtcdSpec,
   type HostsAccess,
   type IssuerSpec,
   type LeafSpec,
-  type Liveness,
   type PemLeaf,
   withCode,
 } from "../../config";
 import { ownerText } from "../../manifests";
+import { mapInput } from "../arguments/inputs";
 import type { FormerRoute, ProviderRef } from "../providers";
 import type { Condition, LastOperation, Member, NearOutages, WorkloadChange } from "../state/outputs";
 import { renamedText } from "../state/renamed";
@@ -48,8 +49,8 @@ export interface IdentityArgs {
 /** The owner of a cluster: an ID in the stack's state. */
 export class Identity extends FirstResource {
   constructor(name: string, args: IdentityArgs, opts: DynamicOptions) {
-    // The provider overrides this. Without a provider, as with Pulumi's mocks, the output would otherwise be unknown.
-    const liveness = args.place && "read";
+    // The provider prefers the quota of a running cluster.
+    const offered = args.coming && mapInput(args.coming, defaultQuota);
     const found = {
       ownerId: undefined,
       rollCall: undefined,
@@ -62,7 +63,7 @@ export class Identity extends FirstResource {
       failedWrites: undefined,
       recorded: args.place && recordedObjects(),
     };
-    super("identity", "Identity", name, { ...args, ...found, liveness }, opts);
+    super("identity", "Identity", name, { ...args, ...found, defaultQuota: offered }, opts);
   }
 
   protected override async explain(stop: string): Promise<string> {
@@ -86,8 +87,9 @@ export class Identity extends FirstResource {
     return this.output("defaultVersion");
   }
 
-  get liveness(): pulumi.Output<Liveness | undefined> {
-    return this.output("liveness");
+  /** The quota if the arguments have none. Absent: etcd's own. */
+  get defaultQuota(): pulumi.Output<string | undefined> {
+    return pulumi.output(ifPresent(this.output<string>("defaultQuota")));
   }
 
   get backupSize(): pulumi.Output<string | undefined> {

@@ -55,12 +55,11 @@ function renamedSecrets(old: TlsSpec, next: TlsSpec): string[] {
 }
 
 /** The peer restriction is a default that depends on other keys, so changing those keys can remove it. */
-function lostPeerLimit({ tls: old, defaults }: EtcdSpec, next: EtcdSpec): string[] {
+function lostPeerLimit({ tls: old }: EtcdSpec, next: EtcdSpec): string[] {
   const { tls } = next;
   if (!old?.peer || !tls || tls.peer) return [];
   const causes = {
-    [`with ${keyName("tls.secrets")}`]: defaults && !old.secrets && tls.secrets,
-    [`without ${keyName("defaults")}`]: defaults && !next.defaults,
+    [`with ${keyName("tls.secrets")}`]: !old.secrets && tls.secrets,
     [`without ${keyName("tls.issuer")}`]: old.issuer && !tls.issuer,
   };
   const [cause] = Object.entries(causes).find(([, applies]) => applies) ?? [];

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { DEFAULT_CLIENT, DEFAULT_RESTART } from "../input";
 import { joinPath } from "../problems";
+import { comparableJson } from "../same";
 import type { EtcdSpec } from "../types";
 import type { FieldChange } from "./types";
 
@@ -22,7 +23,7 @@ function comparable({ restartToken: _, ...spec }: EtcdSpec): unknown {
     restartPolicy = DEFAULT_RESTART,
   } = spec.tls ?? {};
   const tls = spec.tls && { ...spec.tls, client, trustedCAs, cipherSuites, restartPolicy };
-  return JSON.parse(JSON.stringify({ ...spec, tls }));
+  return comparableJson({ ...spec, tls });
 }
 
 function diffValues(old: unknown, next: unknown, path: string): FieldChange[] {

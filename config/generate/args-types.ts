@@ -40,7 +40,7 @@ export function argsTypes(schema: SchemaNode, { name, description, prefix = "", 
       // Sections and lists of sections are plain; only their fields may be Outputs.
       const value = field.properties || field.items?.properties ? type : input(type, inner);
       const quoted = /^\w+$/.test(key) ? key : JSON.stringify(key);
-      return `  /** ${describe(field)} */\n  ${quoted}${required.includes(key) ? `: ${value}` : `?: ${value} | undefined`};`;
+      return `  /** ${field.deprecated ? "@deprecated " : ""}${describe(field)} */\n  ${quoted}${required.includes(key) ? `: ${value}` : `?: ${value} | undefined`};`;
     });
     return fields.join("\n");
   }

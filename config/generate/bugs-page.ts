@@ -1,5 +1,4 @@
 import { type Condition, ETCD_BUGS, type EtcdBug, NEWEST_PATCHES } from "../bugs/table";
-import { STATELESS_VERSION } from "../spec";
 import { isAtLeast, isNewerMinor, minorOf, OLDEST_VERSION } from "../versions";
 
 const CONDITIONS: Record<Condition, string> = {
@@ -26,7 +25,7 @@ To clear it, [upgrade etcd](../changes.md#upgrade-etcd) to the release that it n
 |---|---|
 | \`EtcdCluster\` | The version in the image tag. For an image with a digest or a non-version tag, the version that the members report, or \`version\` if the image changes. |
 | \`EtcdHosts\` | The release that each member runs. If the update starts or restarts the member, the binary on its host, or \`binary.file\`. |
-| [YAML and cdk8s](../gitops.md) | The version in the image tag, or else \`version\`. If neither is set, the version in the lock file. Without a lock file, always ${STATELESS_VERSION}. |
+| [YAML and cdk8s](../gitops.md) | The version in the image tag, or else \`version\`. If neither is set, the version in the lock file. |
 
 Without the \`auth\` key, a preview queries etcd to see whether authentication is on. It detects defragmentation only from \`maintenance\` and
 \`settings.defragmentAtStart\`, so read those rows if you run \`etcdctl defrag\` yourself. If the hosts do not exist yet, or

@@ -7,7 +7,6 @@ export const CLUSTER_OUTLINE: Outline = {
 These are the keys of the stack config, where they have the \`etcd:\` prefix, and the arguments of \`EtcdCluster\`. In a key, \`[]\` stands for
 a list entry. \`EtcdHosts\` has [its own page](hosts-keys.md). \`make schema\` generates both pages.`,
   essentials: {
-    defaults: "Select the recommended defaults. Set `2` in every new config.",
     name: "Name the cluster and its Service. You cannot change the name later.",
     namespace: "Choose the namespace, which you cannot change later either.",
     replicas: "Choose the number of members, usually 3 or 5.",
@@ -26,7 +25,6 @@ a list entry. \`EtcdHosts\` has [its own page](hosts-keys.md). \`make schema\` g
       introduction:
         "See the guides to [configuration](../configuration.md), [scaling and upgrades](../changes.md), and [PetSets](../petset.md).",
       keys: [
-        "defaults",
         "name",
         "namespace",
         "createNamespace",

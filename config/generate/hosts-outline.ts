@@ -7,7 +7,6 @@ export const HOSTS_OUTLINE: Outline = {
 These are the arguments of \`EtcdHosts\`. The [hosts guide](../hosts.md) explains four more: \`ca\`, \`caKey\` and \`certificates\` for your own
 CA or certificates, and \`rootPassword\`. In a key, \`[]\` stands for a list entry. \`make schema\` generates this page.`,
   essentials: {
-    defaults: "Select the recommended defaults. Set `2` for every new cluster.",
     "hosts[].name": "Name each member.",
     "hosts[].address": "Set the address that clients and peers connect to.",
     "ssh.user": "Log in as a non-root user.",
@@ -25,7 +24,7 @@ CA or certificates, and \`rootPassword\`. In a key, \`[]\` stands for a list ent
       title: "The cluster",
       introduction:
         "The [hosts guide](../hosts.md) shows how to create a cluster. You can also [adopt an existing cluster](../hosts-adoption.md).",
-      keys: ["defaults", "name", "version", "protect", "adopt", "acceptChanges"],
+      keys: ["name", "version", "protect", "adopt", "acceptChanges"],
     },
     {
       title: "SSH",

@@ -71,7 +71,8 @@ function firstAlike(node: SchemaNode, rows: Row[]): Row | undefined {
 }
 
 function fieldsOf(node: SchemaNode): Record<string, SchemaNode> {
-  return (node.items ?? node).properties ?? {};
+  const fields = Object.entries((node.items ?? node).properties ?? {});
+  return Object.fromEntries(fields.filter(([, field]) => !field.deprecated));
 }
 
 function keysBelow(parent: SchemaNode, prefix = ""): [key: string, node: SchemaNode][] {

@@ -119,7 +119,7 @@ const privateKey = section({
     .enum(["PKCS1", "PKCS8"])
     .optional()
     .describe(
-      "Private key encoding, `PKCS1` or `PKCS8`. Ed25519 always uses `PKCS8`. Default: `PKCS1`, but `defaults: 2` selects `PKCS8` for the certificates of `tls.clients`.",
+      "Private key encoding, `PKCS1` or `PKCS8`. Ed25519 always uses `PKCS8`. Default: `PKCS8` in `tls.clients`, otherwise `PKCS1`.",
     ),
   rotationPolicy: z.enum(["Always", "Never"]).optional().meta({
     description:

@@ -8,7 +8,7 @@ import { auth } from "./auth";
 import { backup } from "./backup";
 import { dnsLabel, GO_DURATION, NOT_EMPTY, OBJECT_NAME } from "./certificate";
 import { DEFAULT_VERSION, MAX_REPLICAS } from "./constants";
-import { defaultsKey } from "./defaults";
+import { COMMON_LINES, defaultsKey } from "./defaults";
 import { IMAGE } from "./image";
 import { jobs } from "./jobs";
 import { maintenance } from "./maintenance";
@@ -134,9 +134,12 @@ export const rolloutFields = {
 
 /** The keys of the stack config. Defaults that depend on other keys are applied later. */
 export const clusterConfig = z.strictObject({
-  defaults: defaultsKey(
-    "It lists only the Service in the `endpoints` output, keeps an hour of history, prefers a separate zone for each member, accepts only members on the peer port, and gives applications PKCS#8 keys. It also sets `pod.liveness` to `process`, and adds the shutdown delay to GitOps YAML.",
-  ),
+  defaults: defaultsKey([
+    ...COMMON_LINES,
+    "service.stableEndpoints: false",
+    "pod.liveness: read",
+    "pod.topologySpreadConstraints: []",
+  ]),
   name: text(...CLUSTER_NAME)
     .prefault("etcd")
     .describe(
@@ -182,7 +185,7 @@ export const clusterConfig = z.strictObject({
     size: text(QUANTITY, POSITIVE)
       .prefault("8Gi")
       .describe(
-        "Size of each member's volume, as a Kubernetes quantity. You can increase it if the StorageClass allows expansion: the volumes are expanded online.",
+        "Size of each member's volume, as a Kubernetes quantity. You can increase it if the StorageClass allows expansion: the volumes are expanded online, and the quota stays.",
       ),
     class: text({ ...OBJECT_NAME, test: (v) => v === "" || isDnsSubdomain(v) })
       .optional()

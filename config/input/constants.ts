@@ -1,6 +1,6 @@
 import type { ClientTlsSpec, TlsSpec } from "../types";
 
-/** For new stacks. Existing stacks keep their default in the state, and YAML uses `STATELESS_VERSION`. */
+/** For new clusters. A running one keeps its default in the state or the lock file. */
 export const DEFAULT_VERSION = "3.7.5";
 
 export const DEFAULT_SERVICE_TYPE = "ClusterIP";

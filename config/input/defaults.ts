@@ -1,21 +1,34 @@
 import * as z from "zod";
 import { wholeNumber } from "../fields";
 
-/** The key that selects a set of defaults. `chosen` describes what `defaults: 2` does on this platform. */
-export function defaultsKey(chosen: string): z.ZodType<number | undefined> {
-  const edition = wholeNumber({
-    test: (v) => v === 1 || v === 2,
-    rule: "must be 1 or 2",
-    fix: "Write 2 for the recommended defaults. A higher number needs a newer package",
-  });
-  // The usual advice for a value of the wrong type is to omit the key, which would select `defaults: 1`.
+/**
+ * The key `defaults`, which has no effect: the manual of earlier releases has `defaults: 2` in every config. `lines`: the
+ * keys and values that give what the value 1 stood for on this platform.
+ */
+export function defaultsKey(lines: string[]): z.ZodType<number | undefined> {
+  const edition = wholeNumber(
+    { test: (v) => v === 1 || v === 2, rule: "can only be 2, which has no effect", fix: "Remove the key" },
+    {
+      test: (v) => v !== 1,
+      rule: "is no longer supported, because there is one set of defaults",
+      fix: `Remove the key. For each value that you need to keep, write its line: ${lines.map((line) => `\`${line}\``).join(", ")}. See docs/configuration.md#defaults`,
+    },
+  );
   return z
     .preprocess((value) => (/^\d$/.test(String(value)) ? value : 0), edition)
     .optional()
     .meta({
-      description: `Selects a set of defaults that later releases never change. Keys that you set take precedence. We recommend \`2\`. ${chosen} Setting it on a running cluster triggers a rolling restart. Default: 1.`,
+      description: "Has no effect, and can be removed.",
+      deprecated: true,
       type: ["integer", "string"],
-      minimum: 1,
+      minimum: 2,
       maximum: 2,
     });
 }
+
+/** The part of `lines` that both platforms have. */
+export const COMMON_LINES: string[] = [
+  "settings.autoCompaction.retention: 0",
+  "tls.peer.membersOnly: false",
+  "tls.clients[].privateKey.encoding: PKCS1",
+];

@@ -6,7 +6,7 @@ import { backup as clusterBackup } from "./backup";
 import { application } from "./certificate";
 import { clusterConfig, REPLACED, rolloutFields } from "./cluster";
 import { DEFAULT_CLIENT, DEFAULT_VERSION } from "./constants";
-import { defaultsKey } from "./defaults";
+import { COMMON_LINES, defaultsKey } from "./defaults";
 import { CERTIFICATES, tls as clusterTls } from "./tls";
 
 /** etcd parses its list of members like the query of a URL. A slash begins the token in `rollout.replace`. */
@@ -161,7 +161,7 @@ const peerOnHosts = section({
   membersOnly: peer
     .unwrap()
     .out.shape.membersOnly.describe(
-      "Whether port 2380 accepts only members, rather than any certificate from a trusted CA. Default: false. `defaults: 2` turns it on with `tls.ca`, unless `adopt` is `true`, clients share the server's certificate, or `extraArgs` restricts the peers.",
+      "Whether port 2380 accepts only members, rather than any certificate from a trusted CA. Default: true with `tls.ca` or `caKey`, unless the cluster was adopted without it, clients share the server's certificate, or `extraArgs` restricts the peers.",
     ),
 })
   .optional()
@@ -250,9 +250,7 @@ const backup = section({
 
 /** The keys of `EtcdHosts`, except for the certificates that the program supplies. */
 export const hostsConfig = z.strictObject({
-  defaults: defaultsKey(
-    "It keeps an hour of history, turns `protect` on, and gives `tls.clients` keys in PKCS#8. With `tls.ca`, it also accepts only members on the peer port.",
-  ),
+  defaults: defaultsKey([...COMMON_LINES, "protect: false"]),
   name: name.describe(
     "Name of the cluster. It must be a DNS label of at most 52 characters, and cannot be changed after creation.",
   ),
@@ -297,7 +295,7 @@ export const hostsConfig = z.strictObject({
     .optional()
     .meta({
       description:
-        "`true` adopts an etcd already running on the hosts, installed by hand or from a package, and keeps its data and members. An owner ID, as shown in the preview, adopts a cluster from another stack or a lost state. Remove the key afterwards: while it is `true`, `defaults: 2` does not turn on `tls.peer.membersOnly`.",
+        "`true` adopts an etcd already running on the hosts, installed by hand or from a package, and keeps its data and members. An owner ID, as shown in the preview, adopts a cluster from another stack or a lost state. Remove the key afterwards.",
       type: ["boolean", "string"],
     }),
   acceptChanges: list(text())
@@ -308,7 +306,7 @@ export const hostsConfig = z.strictObject({
   protect: flag()
     .optional()
     .describe(
-      "Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`. Default: false, or true with `defaults: 2`.",
+      "Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`. Default: true.",
     ),
   discardData: text()
     .optional()
@@ -318,7 +316,7 @@ export const hostsConfig = z.strictObject({
   rollCall: flag()
     .optional()
     .describe(
-      "Whether `installScripts` and `cloudInits` start a new cluster only if all hosts confirm that they have no data. A change rewrites both outputs, which may replace machines. Default: `true`, or `false` in a stack created by a release without this key.",
+      "Whether a host's install script and user data start a new cluster only if all hosts confirm that they have no data. A change applies only to hosts that are added later. Default: `true`.",
     ),
   user: text(SYSTEM_USER)
     .prefault("etcd")

@@ -22,7 +22,7 @@ export const pod = section({
   topologySpreadConstraints: list(kubernetesObject("TopologySpreadConstraint"))
     .optional()
     .describe(
-      "How members are spread over zones or nodes. A constraint without a `labelSelector` selects the members of this cluster. Default: none, but with `defaults: 2` members prefer separate zones. Set `[]` to turn that off.",
+      "How members are spread over zones or nodes. A constraint without a `labelSelector` selects the members of this cluster. Default: members prefer separate zones. Set `[]` to turn that off.",
     ),
   tolerations: list(kubernetesObject("Toleration")).optional().describe("Tolerations for the members."),
   priorityClassName: text(OBJECT_NAME).optional().describe("Name of the PriorityClass."),
@@ -42,7 +42,7 @@ export const pod = section({
     .enum(["read", "process", "leader"])
     .optional()
     .describe(
-      "What the liveness probe checks: that the member can `read` its database, only that its `process` responds, or that it has a `leader`. `leader` lets clients of a partitioned member fail over, but also restarts the surviving members after quorum loss. A member cannot read during defragmentation, so with `read` or `leader` Kubernetes kills it if that takes over 2 minutes. Default: `process` with `defaults: 2` and for new clusters that Pulumi creates. Otherwise a running cluster keeps its probe, and GitOps YAML gets `read`.",
+      "What the liveness probe checks: that the member can `read` its database, only that its `process` responds, or that it has a `leader`. `leader` lets clients of a partitioned member fail over, but also restarts the surviving members after quorum loss. A member cannot read during defragmentation, so with `read` or `leader` Kubernetes kills it if that takes over 2 minutes. Default: `process`.",
     ),
   shutdownDelaySeconds: wholeNumber({
     test: (seconds) => seconds >= 0 && seconds <= 30,
@@ -51,7 +51,7 @@ export const pod = section({
   })
     .optional()
     .describe(
-      "Seconds (at most 30) that a member keeps serving after its pod starts terminating, so that Services stop routing to it first. Increase it behind a load balancer. Requires Kubernetes 1.30 or later, where the default is 2. Members running without a delay get that default at their next rolling restart. GitOps YAML gets it only with `defaults: 2`.",
+      "Seconds (at most 30) that a member keeps serving after its pod starts terminating, so that Services stop routing to it first. Increase it behind a load balancer. Requires Kubernetes 1.30 or later, where the default is 2. Members running without a delay get that default at their next rolling restart.",
     ),
   initContainers: list(kubernetesObject("Container")).optional().describe("Containers that run before etcd starts."),
   sidecars: list(kubernetesObject("Container"))

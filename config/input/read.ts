@@ -96,7 +96,9 @@ function withoutSecret(found: ConfigProblem): ConfigProblem {
 function keysAt(schema: SchemaNode, path: readonly PropertyKey[]): string[] {
   const inner = (node: SchemaNode, key: PropertyKey) =>
     (typeof key === "number" ? node.items : node.properties?.[String(key)]) ?? {};
-  return Object.keys(path.reduce(inner, schema).properties ?? {});
+  return Object.entries(path.reduce(inner, schema).properties ?? {}).flatMap(([key, node]) =>
+    node.deprecated ? [] : key,
+  );
 }
 
 /** The user's value at a path. For a short form such as `workload: PetSet`, the short form itself. */

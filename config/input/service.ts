@@ -39,7 +39,7 @@ export const service = section({
   stableEndpoints: flag()
     .optional()
     .describe(
-      "Whether the `endpoints` output lists only the Service, which always routes to a ready member. Otherwise it also lists the pods, and a request may stall on a restarting pod. Default: false, or true with `defaults: 2`.",
+      "Whether the `endpoints` output lists only the Service, which always routes to a ready member. Otherwise it also lists the pods, and a request may stall on a restarting pod. Default: true.",
     ),
   stablePeers: flag()
     .optional()

@@ -46,7 +46,7 @@ const autoCompaction = section({
     .meta({ type: ["string", "number"] })
     .optional()
     .describe(
-      "How much history to keep: a Go duration or a number of hours, or a number of revisions in `revision` mode. `0` keeps everything. Default: `0`. With `defaults: 2` it is `1h`, unless `mode` is `revision`, `migrate` is set, or `extraArgs` has a compaction flag.",
+      "How much history to keep: a Go duration or a number of hours, or a number of revisions in `revision` mode. `0` keeps everything. Default: `1h`, unless `mode` is `revision`, `migrate` is set, or `extraArgs` has a compaction flag. If running members keep more history than that, the preview stops until you set this key.",
     ),
 });
 
@@ -68,7 +68,7 @@ const corruptionCheck = section({
     ),
 });
 
-/** etcd settings. Each is passed as a flag only if set; otherwise etcd's default applies. */
+/** etcd settings. One that has no value here or in `config/spec/defaults.ts` has etcd's default. */
 export const settings = section({
   httpPort: wholeNumber(PORT)
     .optional()
@@ -83,12 +83,12 @@ export const settings = section({
   quota: text(QUANTITY, atLeast("16Mi"))
     .optional()
     .describe(
-      "Maximum database size, as a Kubernetes quantity. At this size, etcd rejects writes until space is freed. You cannot lower it so far that the database would fill more than 90 % of it. etcd recommends at most 8Gi. Default: 2Gi.",
+      "Maximum database size, as a Kubernetes quantity. At this size, etcd rejects writes until space is freed. You cannot lower it so far that the database would fill more than 90 % of it. etcd recommends at most 8Gi. Default: 2Gi, or on Kubernetes the most that fits `storage.size` when the cluster is created.",
     ),
   autoCompaction: autoCompaction
     .optional()
     .describe(
-      "Regularly discards old key revisions. Without it, the history fills the quota unless clients compact it. Off by default; `defaults: 2` turns it on (see `retention`).",
+      "Regularly discards old key revisions. Without it, the history fills the quota unless clients compact it.",
     ),
   snapshotCount: wholeNumber(POSITIVE_NUMBER)
     .optional()

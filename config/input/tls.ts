@@ -76,7 +76,7 @@ const peer = section({
   membersOnly: flag()
     .optional()
     .describe(
-      "Whether port 2380 accepts only members, rather than any certificate from a trusted CA. Members are recognized by the first member's name, which is in all their certificates. Default: true with `tls.issuer`, otherwise false. `defaults: 2` also turns it on with `tls.issuerRef` and `tls.ca`, unless clients share the server's certificate. With `defaults: 2`, it stays off if another key conflicts with it, such as `migrate`.",
+      "Whether port 2380 accepts only members, rather than any certificate from a trusted CA. Members are recognized by the first member's name, which is in all their certificates. Default: true, except with `tls.secrets`, if clients share a server certificate that is not from `tls.issuer`, or if another key conflicts with it, such as `migrate`.",
     ),
 });
 

@@ -1,14 +1,10 @@
-import { quotaOf } from "../capacity";
+import { fittingQuota, holdsAnyQuota, quotaOf, volumeFor } from "../capacity";
 import { quantityValue } from "../formats";
 import { type ConfigProblem, problem } from "../problems";
 import { keyName } from "../terms";
 import type { EtcdSpec } from "../types";
 
 const GI = 1024 ** 3;
-
-/** The write-ahead log (etcd keeps five 64 MB files and preallocates a sixth), and 10% file system overhead. */
-const WAL = 6 * 64e6;
-const USABLE = 0.9;
 
 /**
  * Warns if the volume cannot hold two copies of a full database. A host's disk size is not in the config, so it is
@@ -17,7 +13,7 @@ const USABLE = 0.9;
 export function* diskSpaceWarnings(spec: EtcdSpec): Iterable<ConfigProblem> {
   const { settings: { defragmentAtStart, quota } = {}, storage } = spec;
   const most = quotaOf(spec);
-  const needed = (2 * most + WAL) / USABLE;
+  const needed = volumeFor(most);
   if (spec.hosts || quantityValue(storage.size)! >= needed) return;
   const lack = `needs space for a second copy of the database, which ${keyName("storage.size")} (${storage.size}) does not have when the database nears its quota`;
   const fix = Number.isFinite(needed)
@@ -26,7 +22,17 @@ export function* diskSpaceWarnings(spec: EtcdSpec): Iterable<ConfigProblem> {
   if (defragmentAtStart !== undefined && quantityValue(defragmentAtStart)! < most) {
     const rule = `${lack}: a member that cannot defragment does not start`;
     yield problem("settings.defragmentAtStart", defragmentAtStart, rule, `${fix}, or remove this key`);
-  } else if (quota !== undefined) {
+  } else if (quota !== undefined && !spec.defaulted?.includes("quota")) {
     yield problem("settings.quota", quota, `a member that is defragmented, or is far behind, ${lack}`, fix);
   }
+}
+
+/** Why a new cluster must not get its quota. A running one only gets the warning, because it may have the data already. */
+export function* newVolumeProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
+  const { settings: { quota } = {}, storage } = spec;
+  if (quota === undefined || spec.defaulted?.includes("quota") || !holdsAnyQuota(storage.size)) return;
+  if (quantityValue(storage.size)! >= volumeFor(quotaOf(spec), 1)) return;
+  const rule = `does not fit ${keyName("storage.size")} (${storage.size}) beside etcd's log: the volume would be full first, and members would stop`;
+  const fix = `Set ${keyName("storage.size")} to ${Math.ceil(volumeFor(quotaOf(spec)) / GI)}Gi, or remove this key for a quota of ${fittingQuota(storage.size) ?? "2Gi"}`;
+  yield problem("settings.quota", quota, rule, fix);
 }

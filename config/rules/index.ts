@@ -1,6 +1,7 @@
 export { canAdmitOnlyMembers, sharesServerCertificate } from "./admission";
 export { maintainsUsers } from "./auth";
 export { clusterProblems, isBuiltInNamespace, versionInTag, warnings } from "./cluster";
+export { newVolumeProblems } from "./disk-space";
 export { dnsNameWarnings } from "./dns-names";
 export { hasFlag, isEtcdFlag } from "./etcd-flags";
 export { exposureWarnings } from "./exposure";

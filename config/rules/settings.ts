@@ -60,7 +60,7 @@ function* compactionProblems({
   const path = "settings.autoCompaction.retention";
   if (retention === "0") return;
   if (retention === undefined) {
-    const fix = "Write how much history to keep, such as `1h`, or remove mode";
+    const fix = `Write how much history to keep, such as \`${mode === "revision" ? "10000" : "1h"}\`, or remove mode`;
     if (mode) yield problem(path, undefined, "is required with mode, because without it etcd compacts nothing", fix);
   } else if (mode === "revision") {
     const fix = "Write a number such as `10000`, or set mode to periodic";
@@ -120,8 +120,8 @@ function placeOf({ settings, extraArgs, version }: EtcdSpec, name: string): [pat
 }
 
 /** On hosts, the size of the disk is not known. */
-function* quotaProblems({ settings, storage: { size } }: EtcdSpec): Iterable<ConfigProblem> {
-  const quota = settings?.quota;
+function* quotaProblems({ settings, defaulted, storage: { size } }: EtcdSpec): Iterable<ConfigProblem> {
+  const quota = defaulted?.includes("quota") ? undefined : settings?.quota;
   if (quota === undefined || !(quantityValue(quota)! > quantityValue(size)!)) return;
   const rule = `must not be more than ${keyName("storage.size")}, which is ${size}: the volume would be full first, and members would stop`;
   const fix = `Raise ${keyName("storage.size")}, or lower the quota. If you have enlarged the volumes since, set \`quota-backend-bytes\` in ${keyName("extraArgs")} instead, in bytes`;

@@ -13,6 +13,7 @@ import {
 } from "../rules";
 import type {
   ClaimsSpec,
+  DefaultedKey,
   EtcdSpec,
   JobsSpec,
   MaintenanceSpec,
@@ -23,7 +24,7 @@ import type {
 } from "../types";
 import { backupSpec } from "./backup";
 import { tlsSpec } from "./certificates";
-import { withClusterDefaults, withPeerDefault } from "./defaults";
+import { defaultedKeys, withClusterDefaults, withPeerDefault } from "./defaults";
 import { withoutUnknownValues } from "./fields";
 import { finishSpec } from "./finish";
 import { kubernetesSans, qualifiedSans } from "./sans";
@@ -45,9 +46,10 @@ export interface ParsedConfig {
  */
 export function parseSpec(raw: Record<string, unknown>): ParsedConfig {
   const { clusterConfig, readConfig } = schemas();
-  const config = withClusterDefaults(readConfig(clusterConfig, raw));
+  const given = readConfig(clusterConfig, raw);
+  const config = withClusterDefaults(given);
   if (config.tls) refuse(sourceProblems(config.tls));
-  const spec = clusterSpec(config);
+  const spec = clusterSpec(config, defaultedKeys(given));
   refuse(withoutUnknownValues(clusterProblems(config, spec), spec));
   return {
     spec,
@@ -57,14 +59,14 @@ export function parseSpec(raw: Record<string, unknown>): ParsedConfig {
   };
 }
 
-export function clusterSpec(config: ClusterConfig): EtcdSpec {
+function clusterSpec(config: ClusterConfig, defaulted: DefaultedKey[]): EtcdSpec {
   const { name, namespace, replicas, clusterDomain, workload, storage, resources, tls } = config;
   const identity = { name, namespace, clusterDomain };
   const stablePeers = config.service?.stablePeers;
   const version = config.version ?? versionInTag(config.image) ?? DEFAULT_VERSION;
   const pod = { ...config.pod, spec: config.pod?.spec && conformed("PodSpec", config.pod.spec) };
   const spec = finishSpec({
-    defaults: config.defaults === 2 ? 2 : undefined,
+    defaulted,
     name,
     namespace,
     createNamespace: config.createNamespace ?? !isBuiltInNamespace(namespace),
@@ -114,7 +116,7 @@ export function clusterSpec(config: ClusterConfig): EtcdSpec {
     },
     rollout: rolloutSpec(config.rollout),
   });
-  return withPeerDefault(spec, tls?.peer?.membersOnly, !tls?.secrets);
+  return withPeerDefault(spec, !tls?.secrets);
 }
 
 /** An empty map requests no maintenance. */
@@ -127,12 +129,12 @@ function monitoringSpec({ tls, podMonitor, rules }: ClusterConfig["monitoring"] 
   return tls || podMonitor || rules ? { tls: tls || undefined, podMonitor, rules } : undefined;
 }
 
-/** Drops empty maps, empty lists and explicitly set defaults, because they change no object. */
-function whatIsSet<T extends object>(section: object | undefined, defaults: Record<string, unknown>): T | undefined {
+/** Drops empty maps, empty lists, and the values that an absent field of the spec stands for. */
+function whatIsSet<T extends object>(section: object | undefined, absent: Record<string, unknown>): T | undefined {
   const isSet = ([key, value]: [string, unknown]) =>
     value !== undefined &&
     (typeof value !== "object" || Object.keys(value ?? {}).length > 0) &&
-    !(key in defaults && value === defaults[key]);
+    !(key in absent && value === absent[key]);
   const set = Object.entries(section ?? {}).filter(isSet);
   return set.length > 0 ? (Object.fromEntries(set) as T) : undefined;
 }

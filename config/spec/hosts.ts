@@ -7,7 +7,7 @@ import type { Alias, EtcdSpec, HostAccess, HostSpec, HostsAccess, HostsSpec, Ssh
 import { backupOnHosts } from "./backup";
 import { admissionSpec, givenCertificate, tlsSpec } from "./certificates";
 import { maintenanceSpec, rolloutSpec } from "./cluster";
-import { withHostsDefaults, withPeerDefault } from "./defaults";
+import { defaultedKeys, withHostsDefaults, withPeerDefault } from "./defaults";
 import { withoutUnknownValues } from "./fields";
 import { finishSpec, plainJson } from "./finish";
 import { NO_SANS, type RequiredSans } from "./sans";
@@ -66,7 +66,7 @@ function parsed(given: HostsConfig, provided: ProvidedCertificates): ParsedHosts
   const separate = own ? ownCertificates(own).map(({ alias }) => roleOf(alias)) : provided;
   // An adopted etcd keeps its existing certificates when it restarts under the new units.
   const issuesAll = own !== undefined && config.adopt !== "true";
-  const spec = withPeerDefault(clusterSpec(config, separate), config.tls?.peer?.membersOnly, issuesAll);
+  const spec = withPeerDefault({ defaulted: defaultedKeys(given), ...clusterSpec(config, separate) }, issuesAll);
   refuse(withoutUnknownValues(hostsProblems(config, spec, own, provided), spec));
   return {
     spec,
@@ -108,7 +108,6 @@ export function hostSans(
 function clusterSpec(config: HostsConfig, separate: readonly Alias[]): EtcdSpec {
   const hosts = hostsSpec(config);
   return finishSpec({
-    defaults: config.defaults === 2 ? 2 : undefined,
     name: config.name,
     namespace: NAMESPACE,
     createNamespace: false,

@@ -1,4 +1,5 @@
 export { type ParsedConfig, parseSpec } from "./cluster";
+export { defaultQuota, withDefaultQuota, withKeptQuota } from "./defaults";
 export { hostSans, type ParsedHosts, parseHosts } from "./hosts";
 export {
   CLUSTER_RESOURCE_NAMESPACE,
@@ -8,5 +9,3 @@ export {
   type ParsedIssuer,
   parseIssuer,
 } from "./issuer";
-export { parsePreviousSpec } from "./previous";
-export { STATELESS_VERSION, withStatelessVersion } from "./stateless";

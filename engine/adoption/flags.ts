@@ -84,7 +84,7 @@ export function* flags(member: Candidate): Iterable<Difference> {
   }
 }
 
-/** `defaults: 2` turns on compaction, which deletes history for good. */
+/** Compaction is on by default, and deletes history for good. */
 function isFromDefaults(member: Candidate, flag: string): boolean {
   return (
     flag.startsWith("auto-compaction-") && !isSet(member, ...ARGUMENTS[flag]!) && !isSet(member, "extraArgs", flag)

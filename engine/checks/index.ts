@@ -14,6 +14,7 @@ export {
 export { explainFailure } from "./explain";
 export { awaitSharedFields, otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
 export { keepForeignFields } from "./foreign-fields";
+export { historyProblems } from "./history";
 export { nearOutages } from "./near-outages";
 export { deniedConnections } from "./network-policies";
 export {

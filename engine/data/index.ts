@@ -31,7 +31,7 @@ export { claimDrift } from "./claim-metadata";
 export { holdsOnlyMemberData, isEmpty, readVolumes, type Volume } from "./content";
 export { waitsForCertificate, waitsForConfigMap } from "./deleted-object";
 export { awaitDeletion, deleteData } from "./deletion";
-export { deployedBackupSize, livenessOf, probesLeader } from "./kept-defaults";
+export { deployedBackupSize, probesLeader, probesProcess, templateFlags } from "./kept-defaults";
 export {
   fixedByRestart,
   hasLostData,

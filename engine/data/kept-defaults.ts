@@ -1,5 +1,5 @@
-import { backupClaimName, type EtcdSpec, type Liveness } from "../../config";
-import { LIVE_LEADER, LIVE_PROCESS } from "../../manifests";
+import { backupClaimName, type EtcdSpec } from "../../config";
+import { LIVE_LEADER, LIVE_PROCESS, podFlags } from "../../manifests";
 import type { KubePorts, LiveWorkload, WorkloadPlace } from "../ports";
 import type { Pvc } from "./claim";
 
@@ -10,15 +10,17 @@ export async function deployedBackupSize({ kube }: KubePorts, place: WorkloadPla
 }
 
 interface Template {
-  spec?: { containers?: { livenessProbe?: { httpGet?: { path?: string } } }[] };
+  spec?: { containers?: { name?: string; args?: string[]; livenessProbe?: { httpGet?: { path?: string } } }[] };
 }
 
-/**
- * The default of `pod.liveness` for these members. It is never `leader`, because removing the key must turn that probe
- * off.
- */
-export function livenessOf(workload: LiveWorkload): Exclude<Liveness, "leader"> {
-  return livenessPath(workload) === LIVE_PROCESS || probesLeader(workload) ? "process" : "read";
+/** etcd's flags in the workload's pod template. Undefined on hosts. */
+export function templateFlags({ object }: LiveWorkload): Record<string, string> | undefined {
+  return podFlags((object.spec as { template?: Template } | undefined)?.template?.spec);
+}
+
+/** Whether the liveness probe keeps passing during a defragmentation. */
+export function probesProcess(workload: LiveWorkload): boolean {
+  return livenessPath(workload) === LIVE_PROCESS;
 }
 
 export function probesLeader(workload: LiveWorkload): boolean {

@@ -65,6 +65,8 @@ export interface LivePod {
   /** Whether the pod is being deleted, but its node still reports it as ready, so it may still have clients. */
   stopping?: true;
   annotations: Record<string, string>;
+  /** etcd's flags, by name. Absent on hosts if somebody else wrote the unit. */
+  flags?: Record<string, string> | undefined;
   /** The name to verify the server certificate against, if that is not the member's own name. */
   host?: string;
   /**

@@ -16,7 +16,7 @@ export function offeredDefaults({ cluster, release, workload, pods }: Observatio
 
 /** With GitOps, the defaults depend only on the config, so that the last stage equals the YAML for that config. */
 function fixedDefaults(spec: EtcdSpec): OfferedDefaults | undefined {
-  const defaults = spec.hosts ? undefined : offlinePodDefaults(spec);
+  const defaults = offlinePodDefaults(spec);
   return defaults && { defaults, present: [], hashes: [] };
 }
 

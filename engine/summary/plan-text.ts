@@ -4,9 +4,12 @@ import {
   certificateLines,
   changeLines,
   chosenFlags,
+  defaultQuota,
   diffSpecs,
   type EtcdSpec,
+  fittingQuota,
   keyName,
+  quantityValue,
   showingUnknown,
 } from "../../config";
 import { type Cost, costLine, costOf, leaseRisks, lossWarnings, rollingRestartsIn, stepLines } from "../plan";
@@ -50,8 +53,16 @@ export function summaryLines(
     ...section("Config:", changes),
     ...(previous ? certificateLines(previous, spec) : []),
     ...section("Steps:", stepLines(plan.steps)),
-    ...section("Notes:", [...(cost ? [cost] : []), ...plan.notes]),
+    ...section("Notes:", [...(cost ? [cost] : []), ...plan.notes, ...quotaNotes(previous, spec)]),
   ];
+}
+
+/** Larger volumes restart no member, so they do not raise a quota that was made to fit the smaller ones. */
+function quotaNotes(previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
+  const [quota, fitting = "2Gi"] = [defaultQuota(spec), fittingQuota(spec.storage.size)];
+  if (!previous || previous.storage.size === spec.storage.size || !quota) return [];
+  const raise = `To use the larger volumes, set ${keyName("settings.quota")} to ${fitting}, which restarts the members`;
+  return quantityValue(quota)! < quantityValue(fitting)! ? [`the quota stays at ${quota}. ${raise}`] : [];
 }
 
 function section(title: string, lines: string[]): string[] {

@@ -1,6 +1,6 @@
 import { type EtcdSpec, keyName } from "../../config";
 import type { Check, Part, Planning } from "../action";
-import { assertAuthentication, lowerQuotaProblems } from "../checks";
+import { assertAuthentication, historyProblems, lowerQuotaProblems } from "../checks";
 import { type KubeObservation, type Observation, refuse } from "../cluster";
 import { withAdvice } from "../data";
 import { causeLines, NO_SPACE } from "../members";
@@ -35,6 +35,7 @@ export const CHECKS_AFTER: Check[] = [
 
 export async function checkMembers(planning: Planning): Promise<Part> {
   const { observation } = await planning.live();
+  refuse(historyProblems(observation, planning.cluster.spec, planning.previous));
   await assertAuthentication(observation.cluster, observation.pods);
   await assertUsersCanSignIn(observation, planning.previous);
   await assertQuota(observation, planning.cluster.spec, planning.previous);

@@ -1,5 +1,6 @@
 import { diffSpecs, type EtcdSpec, fixedProblems, type OperationKind, withoutCode } from "../../config";
 import type { Action, Update } from "../action";
+import { historyProblems } from "../checks";
 import { Cluster, Journal, refuse, withLease } from "../cluster";
 import {
   afterMembershipChange,
@@ -162,6 +163,8 @@ export async function previewHosts(
   refuse(await toolProblems(cluster));
   const presence = await readPresence(ports, { ...request, spec }, earlier?.spec);
   const planner = new Planner(cluster, { spec, owner: request.owner }, previousOf(presence, earlier));
+  // Hosts join, and restores run, before the other checks of the members.
+  if (presence.start !== "bootstrap") refuse(historyProblems({ pods: await cluster.pods() }, spec, planner.previous));
   if (!isEarly)
     planner.add({ warnings: await checkGivenCertificates(cluster, request, presence.start === "continue") });
   const held = isEarly ? { request, warnings: [] } : await withOldServer(cluster, request);

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { classify, type EtcdSpec, keyName } from "../../config";
 import type { Action, Planned, State } from "../action";
-import { checkOwnership, checkReplacement } from "../checks";
+import { checkOwnership, checkReplacement, historyProblems } from "../checks";
 import { Cluster, isMigrated, refuse } from "../cluster";
 import type { Lockout } from "../plan";
 import { Failure, type KubePorts } from "../ports";
@@ -64,9 +64,10 @@ export async function previewReadOnly(
   const { spec } = request;
   const { kind } = classify(previous, spec);
   const reading = new ReadOnlyPlanner(new Cluster(ports, spec), { ...request, hidesSecrets: true }, previous);
-  const { workload } = (await reading.live()).observation;
+  const { workload, pods } = (await reading.live()).observation;
   if (workload)
     refuse([...checkOwnership(spec, request, workload, previous), ...checkReplacement(spec, workload, previous)]);
+  refuse(historyProblems({ workload, pods }, spec, previous));
   const isPlannable = workload && previous && isMigrated(workload, spec);
   const lockouts = isPlannable ? await planAll(reading) : [];
   const { steps, notes, warnings = [] } = reading.findings;

@@ -16,7 +16,6 @@ const issuer = { generation: config.getNumber("caGeneration") ?? 1 };
 const namespace = new k8s.core.v1.Namespace("orders", {}, { retainOnDelete: true }).metadata.name;
 
 const etcd = new EtcdCluster("orders", {
-  defaults: 2,
   namespace,
   replicas: 3,
   tls: stage === "off" ? undefined : { issuer, clients: [{ name: "orders", ...renewal }], client: { alsoPlaintext } },

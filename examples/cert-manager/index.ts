@@ -5,7 +5,6 @@ import { EtcdCluster } from "pulumi-etcd";
 const namespace = new k8s.core.v1.Namespace("orders", {}, { retainOnDelete: true }).metadata.name;
 
 const etcd = new EtcdCluster("orders", {
-  defaults: 2,
   namespace,
   replicas: 3,
   tls: { issuer: {}, clients: [{ name: "checkout" }] },

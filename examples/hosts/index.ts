@@ -1,7 +1,6 @@
 import { EtcdHosts } from "pulumi-etcd";
 
 const etcd = new EtcdHosts("etcd", {
-  defaults: 2,
   hosts: [
     { name: "etcd-0", address: "10.240.0.10" },
     { name: "etcd-1", address: "10.240.0.11" },

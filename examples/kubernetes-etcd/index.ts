@@ -3,11 +3,11 @@ import { EtcdHosts } from "pulumi-etcd";
 
 const config = new pulumi.Config();
 
-// It goes without `defaults: 2`, because the kube-apiserver compacts the history itself.
 const etcd = new EtcdHosts("kubernetes", {
   // With three machines: three hosts.
   hosts: [{ name: "controller", address: "10.240.0.10" }],
-  protect: true,
+  // The kube-apiserver compacts the history itself.
+  settings: { autoCompaction: { retention: 0 } },
   ssh: { user: "debian" },
   // Copied to the hosts, after its digest was checked.
   binary: { file: "./etcd", sha256: config.require("sha256") },

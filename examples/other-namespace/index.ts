@@ -9,7 +9,6 @@ const databases = new k8s.core.v1.Namespace("databases", {}, { retainOnDelete: t
 export const namespace = new k8s.core.v1.Namespace("shop").metadata.name;
 
 const etcd = new EtcdCluster("orders", {
-  defaults: 2,
   namespace: databases,
   replicas: 3,
   tls: {

@@ -1,7 +1,6 @@
 import { EtcdCluster } from "pulumi-etcd";
 
 const etcd = new EtcdCluster("orders", {
-  defaults: 2,
   namespace: "orders",
   replicas: 3,
   // `generation: 2` replaces the CA while the cluster runs. The keys are in the stack's state, encrypted.

@@ -6,7 +6,6 @@ const namespace = new k8s.core.v1.Namespace("orders", {}, { retainOnDelete: true
 
 // The Kubernetes cluster needs KubeDB's PetSet operator, and cert-manager.
 const etcd = new EtcdCluster("orders", {
-  defaults: 2,
   namespace,
   replicas: 3,
   workload: { kind: "PetSet", podPlacementPolicy: "default" },

@@ -6,7 +6,6 @@ const prometheus = { labels: { release: "prometheus" } };
 const topologyKey = "topology.kubernetes.io/zone";
 
 const etcd = new EtcdCluster("orders", {
-  defaults: 2,
   namespace: "orders",
   createNamespace: false,
   replicas: 3,

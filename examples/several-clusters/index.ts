@@ -9,7 +9,7 @@ const { issuerRef } = new EtcdIssuer("shop", { namespace });
 const tls = { issuerRef, client: { allowedNames: [] } };
 
 // `name` is the name of the Kubernetes objects. In one namespace, each cluster needs its own.
-const settings = { defaults: 2, namespace, replicas: 3, tls };
+const settings = { namespace, replicas: 3, tls };
 const orders = new EtcdCluster("orders", { name: "orders", ...settings });
 const sessions = new EtcdCluster("sessions", { name: "sessions", ...settings });
 

@@ -1,4 +1,4 @@
-import { flags } from "../flags";
+import { flags, flagsByName } from "../flags";
 import type { MemberSpec, Stage } from "../types";
 import { hostPlace, layoutOf } from "./layout";
 
@@ -73,11 +73,7 @@ export function hostFlags(
   ordinal: number,
   { stage, trustRevision }: Omit<UnitOptions, "annotations">,
 ): Record<string, string> {
-  return byName(flags(spec, stage, hostPlace(spec, ordinal, trustRevision)));
-}
-
-function byName(args: string[]): Record<string, string> {
-  return Object.fromEntries(args.map((arg) => /^--([^=]+)=?(.*)$/s.exec(arg)!.slice(1)));
+  return flagsByName(flags(spec, stage, hostPlace(spec, ordinal, trustRevision)));
 }
 
 /** `pulumi-etcd/peer-stage` is `PULUMI_ETCD_PEER_STAGE`. */
@@ -111,7 +107,7 @@ export function environmentOf(unit: string): string[] {
 /** The values of etcd's flags in a unit file of this package, by name. */
 export function flagsIn(unit: string): Record<string, string> {
   const args = [...unit.matchAll(/^ +("--.*"|--\S+)(?: \\)?$/gm)].map(([, arg]) => unquoted(arg!));
-  return byName(args.map((arg) => arg.replaceAll("$$", () => "$")));
+  return flagsByName(args.map((arg) => arg.replaceAll("$$", () => "$")));
 }
 
 /** Whether two unit files differ at most in their hash, which also covers the files of the other hosts. */

@@ -25,7 +25,7 @@ export class ServedCluster {
 
   static create(lab: Lab, name: string, more: Args = {}): Promise<ServedCluster> {
     return alone(lab, name, async (scenario) => {
-      const args = { ...clusterArgs(scenario), defaults: 2, ...more };
+      const args = { ...clusterArgs(scenario), ...more };
       return new ServedCluster(await lab.deploy(scenario, etcdProgram(args)), args);
     });
   }

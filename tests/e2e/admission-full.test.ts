@@ -1,11 +1,11 @@
 import { describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenario } from "./harness";
 import { issueStranger, portsOpenTo } from "./harness/certificates/admission";
 
-// The one file with the defaults of the first release, under which the peer port is open to every certificate of the issuer.
 describeOnCluster("whom the ports admit", () => {
-  const options = { name: "admission", replicas: 3, issuerKind: "Issuer", oldDefaults: true };
+  const options = { name: "admission", replicas: 3, issuerKind: "Issuer" };
   const { step, current } = onScenario(options, async (scenario) => {
     await scenario.addTls();
+    await scenario.stack.set({ "etcd:tls.peer.membersOnly": "false" });
     await issueStranger(scenario, "etcd-ca", "stranger");
     await issueStranger(scenario, "etcd-ca", "web", ["web.example.org"]);
   });

@@ -30,7 +30,7 @@ const labelled: pulumi.ResourceTransform = ({ type, props, opts }) => {
 
 new EtcdCluster(
   "etcd",
-  { name: "etcd", namespace: "${namespace}", createNamespace: false, defaults: 2, ${small()} },
+  { name: "etcd", namespace: "${namespace}", createNamespace: false, ${small()} },
   { transforms: process.env.TEAM ? [labelled] : [] },
 );
 `;
@@ -43,7 +43,7 @@ import { EtcdCluster } from "pulumi-etcd";
 const found = [];
 for (const namespace of ${JSON.stringify(namespaces)}) {
   const program = async () => {
-    const cluster = new EtcdCluster("etcd", { name: "etcd", namespace, createNamespace: false, defaults: 2, ${small()} });
+    const cluster = new EtcdCluster("etcd", { name: "etcd", namespace, createNamespace: false, ${small()} });
     return { endpoints: cluster.endpoints };
   };
   const stack = await LocalWorkspace.createOrSelectStack({ stackName: namespace, projectName: "inline", program });

@@ -76,7 +76,7 @@ function describeGuide(): void {
     const storage = 'endpoint: "https://s3:9000", provider: "Rclone", ca: { secret: { name: "s3-tls" } }';
     const hasOperator = await kube().serves("monitoring.coreos.com/v1", "PodMonitor");
     project.edit({
-      "defaults: 2,": `defaults: 2, ...${JSON.stringify({ image, clusterDomain })},`,
+      "createNamespace: false,": `createNamespace: false, ...${JSON.stringify({ image, clusterDomain })},`,
       'cpu: "2", memory: "4Gi"': 'cpu: "50m", memory: "64Mi"',
       's3: { bucket: "etcd-backups"': `image: "${rcloneImage}", s3: { bucket: "backups", ${storage}`,
       "registry.example.org/orders": applicationImage!,

@@ -23,7 +23,7 @@ function describeHosts() {
     await hosts.start();
     project = await Project.create({ main: "index.ts", program: "", packageManager: "npm", linked: true });
     example = project.example("hosts");
-    example.edit({ 'user: "debian"': 'user: "root"', "defaults: 2,": "defaults: 2, protect: false," });
+    example.edit({ 'user: "debian"': 'user: "root"', "hosts: [": "protect: false, hosts: [" });
     for (const [index, { address, access }] of hosts.hosts.entries()) {
       const { port, privateKeyFile, hostKey } = access;
       const ssh = JSON.stringify({ port, privateKeyFile, hostKey });

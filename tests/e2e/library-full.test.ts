@@ -56,7 +56,7 @@ import * as k8s from "@pulumi/kubernetes";
 import { EtcdCluster } from "pulumi-etcd";
 
 const provider = new k8s.Provider("explicit", { kubeconfig: process.env.GIVEN_KUBECONFIG });
-const args = { name: "etcd", createNamespace: false, defaults: 2, ${small()} };
+const args = { name: "etcd", createNamespace: false, ${small()} };
 const adopt = JSON.parse(process.env.ADOPT ?? "{}");
 for (const [name, suffix] of [["one", "a"], ["two", "b"]])
   new EtcdCluster(name, { ...args, namespace: "${namespace}-" + suffix, adopt: adopt[suffix] }, { provider });

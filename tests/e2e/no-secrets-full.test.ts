@@ -34,7 +34,7 @@ const secret = (name, content) => new k8s.core.v1.Secret(name, { metadata: { nam
 const root = secret("root", { stringData: pulumi.secret({ username: "root", ...given.root }) });
 const jwt = secret(given.jwt.name, { stringData: pulumi.secret({ "key.pem": given.jwt.key }) });
 const etcd = new EtcdCluster("etcd", {
-  defaults: 2, name: "etcd", namespace, createNamespace: false, ${small()}
+  name: "etcd", namespace, createNamespace: false, ${small()}
   tls: { clients: [{ name: "orders" }], ...given.tls },
   auth: { secretName: "root", enabled: true, jwt: { secretName: given.jwt.name, key: "key.pem" }, users: [{ name: "orders", permissions: [{ prefix: "/" }] }] },
 }, { provider, dependsOn: [root, jwt] });
@@ -46,7 +46,7 @@ module.exports = { etcd, files: etcd.client("orders").files() };
 const ON_HOSTS = `
 const { EtcdHosts } = require("pulumi-etcd");
 ${READ_GIVEN}
-module.exports = { etcd: new EtcdHosts("etcd", { defaults: 2, protect: false, ...given }) };
+module.exports = { etcd: new EtcdHosts("etcd", { protect: false, ...given }) };
 `;
 
 const textSecret = (name: string, text: string): SecretValue => ({ name, bytes: Buffer.from(text) });

@@ -21,7 +21,7 @@ const provider = new k8s.Provider("k", { kubeconfig: pulumi.secret(require("./ku
 const parent = new pulumi.ComponentResource("shop:index:Data", "data", {}, { protect: true, providers: [provider] });
 new EtcdIssuer("shared", { namespace, generation }, { parent });
 const tls = { ca: { generation }, clients: [{ name: "orders" }, { name: "billing" }] };
-new EtcdCluster("etcd", { namespace, createNamespace: false, defaults: 2, ${small()} tls }, { parent });
+new EtcdCluster("etcd", { namespace, createNamespace: false, ${small()} tls }, { parent });
 `;
 
 interface Recorded {

@@ -26,7 +26,7 @@ const namespace = "${namespace}";
 const { issuerRef } = new EtcdIssuer("ca", { name: "shared", namespace }, { provider /* issuer */ });
 const tls = { issuerRef, clients: [{ name: "orders" }] };
 const backup = { schedule: "0 3 1 * *", image: ${JSON.stringify(environment.shellImage)} };
-const etcd = new EtcdCluster("store", { namespace, createNamespace: false, defaults: 2, ${small()} tls, backup }, { provider /* cluster */ });
+const etcd = new EtcdCluster("store", { namespace, createNamespace: false, ${small()} tls, backup }, { provider /* cluster */ });
 export const { endpoints, caBundle, lastOperation } = etcd;
 `;
 

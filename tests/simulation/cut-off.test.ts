@@ -171,7 +171,7 @@ test.each([
 test.each([undefined, "process", "leader"])(
   "with pod.liveness %s, a probe may have restarted them",
   async (liveness) => {
-    const operator = await cutOff({ config: { defaults: undefined, pod: { liveness } } });
+    const operator = await cutOff({ config: { pod: { liveness } } });
     const { world } = operator;
     // The probe ends an etcd that has served once. The next one waits for its startup probe.
     if (liveness === "leader") world.timeline.after(3000, () => world.crashContainer(world.pods[0]));

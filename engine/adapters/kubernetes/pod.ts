@@ -1,3 +1,4 @@
+import { podFlags } from "../../../manifests";
 import type { LivePod } from "../../ports";
 import { exitCause, exitLine } from "../exit-reason";
 import { podFailure } from "./pod-failure";
@@ -26,6 +27,7 @@ export function livePod(pod: PodObject, warning?: string): LivePod {
     ...(terminating && isReady && { stopping: true }),
     ...(metadata.creationTimestamp && { createdAt: Date.parse(metadata.creationTimestamp) }),
     annotations: metadata.annotations ?? {},
+    flags: podFlags(pod.spec),
     trouble,
     ...process,
     ...(failure && { failure }),

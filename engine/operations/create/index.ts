@@ -1,10 +1,11 @@
-import { memberName, usesPeerServices } from "../../../config";
+import { memberName, newVolumeProblems, usesPeerServices, withoutCode } from "../../../config";
 import type { KubeAction, Part, Planning } from "../../action";
 import {
   assertAuthentication,
   checkRestoreSource,
   deletedWorkloadNote,
   findTraces,
+  historyProblems,
   wrongContextProblem,
 } from "../../checks";
 import { type KubeObservation, refuse, writeBundle } from "../../cluster";
@@ -22,6 +23,7 @@ import { leftoverVolumeNotes } from "./left-volumes";
 import { startOver } from "./start-over";
 
 export { findAttempt, isUnformed, isVacant } from "./attempt";
+export { keptQuota } from "./kept-quota";
 export { clearLeftPlace } from "./left-place";
 export { findSeeded } from "./seeded";
 export { deleteReplaced, setStoppedWorkload, startMembers } from "./start-over";
@@ -60,6 +62,7 @@ export async function planNewCluster(planning: Planning<KubePorts>): Promise<Par
   const { spec } = cluster;
   const traces = previous ? await findTraces(cluster) : undefined;
   refuse(traces ? wrongContextProblem(spec, traces) : []);
+  refuse(previous ? historyProblems(observation, spec, previous) : [...newVolumeProblems(spec)].map(withoutCode));
   const review = await planning.reviewRequests(EVERY_REQUEST);
   const restoring = await firstRestore(cluster, review.ledger);
   if (!restoring) refuse(await checkVolumes(cluster));

@@ -1,6 +1,6 @@
 import { keyName } from "../../../config";
 import { bytes, type Cluster, FatalError, hasKubernetes, type Observation } from "../../cluster";
-import { livenessOf, probesLeader } from "../../data";
+import { probesLeader, probesProcess } from "../../data";
 import { readStorage } from "./storage";
 
 /** How long the `read` and `leader` liveness probes tolerate a defragmentation. */
@@ -13,7 +13,7 @@ const LARGE = 1024 ** 3;
 export async function probeWarnings(observation: Observation): Promise<string[]> {
   const { cluster, workload, pods } = observation;
   if (!hasKubernetes(observation) || !workload) return [];
-  if (livenessOf(workload) === "process" && !probesLeader(workload)) return [];
+  if (probesProcess(workload)) return [];
   const largest = Math.max(0, ...(await readStorage(cluster, pods)).map(({ sizeInUse }) => sizeInUse));
   if (largest < LARGE) return [];
   return [

@@ -27,7 +27,7 @@ export async function cost(lab: Lab, origin: string): Promise<void> {
   const clusters = new Map<Variant, Scenario>();
   for (const [variant, args] of Object.entries(VARIANTS)) {
     const scenario = await lab.open(`cost-${variant}`);
-    await lab.deploy(scenario, etcdProgram({ ...clusterArgs(scenario), defaults: 2, ...args }));
+    await lab.deploy(scenario, etcdProgram({ ...clusterArgs(scenario), ...args }));
     clusters.set(variant as Variant, scenario);
   }
   const samples: Record<Variant, Costs[]> = { plain: [], tls: [], split: [], ecdsa: [] };

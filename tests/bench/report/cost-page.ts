@@ -50,7 +50,7 @@ ${missed.length > 0 ? `It is missed for ${new Intl.ListFormat("en").format(misse
 
 \`make bench PARTS=cost\` writes this page. ${origin}
 
-Pulumi deploys four clusters with \`defaults: 2\`, and those with TLS have \`tls.issuer\`, so their peers use mTLS too. The clusters take ten turns in
+Pulumi deploys four clusters with the defaults, and those with TLS have \`tls.issuer\`, so their peers use mTLS too. The clusters take ten turns in
 each run. One Go client sends 50 requests at a time, spread over the members, and its reads are linearizable. For the events, 100 watches follow
 300 changes of one key. Each new connection reads one key. The times come from the members' metric \`process_cpu_seconds_total\`. Everything
 shares one machine, with volumes in memory.

@@ -109,7 +109,7 @@ function origin(results: Result[]): string {
 function conditions(rows: TimeRow[]): string {
   const runs = [...new Set(rows.map(({ samplesMs }) => samplesMs.length))].sort().join(" or ");
   const repeated = `Times are medians of ${runs} runs, and the other figures cover all runs.`;
-  return `Three members have \`defaults: 2\` and \`tls.issuer\`. DNS caches answers for ${DNS_CACHE_SECONDS} s, and Pulumi is a simulated ${USERS_ROUND_TRIP_MS} ms away. The clients write, hold leases of 5 s
+  return `Three members have \`tls.issuer\`. DNS caches answers for ${DNS_CACHE_SECONDS} s, and Pulumi is a simulated ${USERS_ROUND_TRIP_MS} ms away. The clients write, hold leases of 5 s
 and watch a key. They load new certificates and switch between http and https by themselves. ${runs === "1" ? "Each row is a single run." : repeated}`;
 }
 
@@ -163,7 +163,7 @@ function waits(results: Result[]): string | undefined {
   if (rows.length === 0) return undefined;
   return paragraphs(
     "## Where the time goes",
-    "Three members have `defaults: 2` and `tls.issuer`, and no clients. The figures are seconds, and each is the median of its own row.",
+    "Three members have `tls.issuer`, and no clients. The figures are seconds, and each is the median of its own row.",
     ...tables.map(({ text }) => text),
     origin(rows),
     readFileSync(join(__dirname, "waits.txt"), "utf8").trim(),

@@ -24,7 +24,7 @@ export class GuideStack {
       await putUserSecret(cluster.kube, namespace, `etcd-${user}`, { name: user, password: PASSWORD });
     const program = `
       const { EtcdCluster } = require("pulumi-etcd");
-      const small = { namespace: "${namespace}", createNamespace: false, defaults: 2, ${small(3)} };
+      const small = { namespace: "${namespace}", createNamespace: false, ${small(3)} };
       exports.endpoints = new EtcdCluster("shop", { ...small, ...JSON.parse(process.env.ARGUMENTS) }).endpoints;`;
     const project = await Project.create({ main: "index.js", program, packageManager: "npm", linked: true });
     await project.pulumi("stack", "init", "dev");

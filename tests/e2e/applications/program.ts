@@ -16,7 +16,7 @@ const { EtcdCluster } = require("pulumi-etcd");
 const config = new pulumi.Config();
 const namespace = "${namespace}";
 const etcd = new EtcdCluster("shop", {
-  namespace, createNamespace: false, defaults: 2, ${small()}
+  namespace, createNamespace: false, ${small()}
   ...(config.get("stepTimeout") && { rollout: { stepTimeout: config.get("stepTimeout") } }),
   tls: {
     issuer: { generation: config.getNumber("generation") ?? 1 },

@@ -36,8 +36,6 @@ export interface ScenarioOptions {
   installed?: Versions;
   /** Source text that takes the place of index.ts, in a new project that links to this repository. */
   program?: string;
-  /** Leaves out `defaults: 2`. Only one file does that. */
-  oldDefaults?: boolean;
   /** Whether each change is followed by an update that must do nothing. An empty preview always follows. */
   idleUpdates?: boolean;
 }
@@ -51,7 +49,6 @@ export const SCENARIO_OPTIONS: Known<ScenarioOptions> = {
   restricted: true,
   installed: true,
   program: true,
-  oldDefaults: true,
   idleUpdates: true,
 };
 
@@ -154,7 +151,6 @@ export class Scenario {
     this.#stack = await PulumiStack.create({ ...this.environment, variables }, this.namespace, this.folder, project);
     const { image } = this.environment;
     await this.#stack.set({
-      ...(!this.options.oldDefaults && { "etcd:defaults": "2" }),
       "etcd:name": CLUSTER,
       "etcd:namespace": this.namespace,
       "etcd:createNamespace": "false",

@@ -35,7 +35,7 @@ describeWithHosts("the state of this release on hosts", () => {
       const file = join(project.folder, "Pulumi.hosts.yaml");
       appendFileSync(
         file,
-        `config: ${JSON.stringify({ "shop:defaults": 2, "shop:hosts": hosts, "shop:tls": { ca: { generation: 1 } } })}\n`,
+        `config: ${JSON.stringify({ "shop:hosts": hosts, "shop:tls": { ca: { generation: 1 } } })}\n`,
       );
       await project.pulumi("up", "--yes", "--skip-preview");
       await project.pulumi("preview", "--expect-no-changes");

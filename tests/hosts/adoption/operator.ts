@@ -27,7 +27,7 @@ export class Operator {
       ssh: { privateKeyFile, hostKey },
     }));
     this.lines = [
-      `defaults: 2, adopt: true, ssh: { user: "debian" }, rollout: { stepTimeout: "90s" },`,
+      `adopt: true, ssh: { user: "debian" }, rollout: { stepTimeout: "90s" },`,
       `hosts: ${JSON.stringify(hosts)},`,
     ];
     for (const folder of [join(this.folder, "node_modules"), LOGS]) mkdirSync(folder, { recursive: true });

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { exitCause } from "../../../engine/adapters/exit-reason";
 import { missingIn } from "../../../engine/adapters/kubernetes/pod";
 import { Failure, type LivePod, type LiveWorkload } from "../../../engine/ports";
-import { type KubeObject, TRUST_BUNDLE_KEY } from "../../../manifests";
+import { type KubeObject, podFlags, TRUST_BUNDLE_KEY } from "../../../manifests";
 import { frozen } from "./frozen";
 import { failureOf } from "./mistakes";
 import { NODE } from "./room";
@@ -196,6 +196,7 @@ export function livePod(pod: Pod): LivePod {
     terminating: pod.phase === "terminating",
     ...(pod.isStopping && { running: true, stopping: true }),
     annotations: pod.template.metadata.annotations,
+    flags: podFlags(pod.template.spec),
     ...(pod.trouble && { trouble: pod.trouble }),
     ...(pod.phase === "running" ? { running: true } : missingIn(pod.trouble)),
     ...(pod.phase === "waiting" &&

@@ -3,14 +3,10 @@ import { frozen } from "./frozen";
 
 const BASE = { name: "db", namespace: "data", rollout: { stepTimeout: "2m" } };
 
-/** The set of defaults of every simulated cluster whose test names none. */
-export const DEFAULTS: { defaults?: number | undefined } = { defaults: 2 };
-
 const known = new Map<string, EtcdSpec>();
 
 /** Parsing takes longer than a simulated walk. All callers share one that nobody can change. */
-function spec(keys: Record<string, unknown>): EtcdSpec {
-  const config = { ...DEFAULTS, ...keys };
+function spec(config: Record<string, unknown>): EtcdSpec {
   const key = JSON.stringify(config);
   const parsed = known.get(key) ?? frozen(parseSpec(config).spec);
   known.set(key, parsed);

@@ -17,7 +17,7 @@ afterEach(() => pulumi.runtime.waitForRPCs());
 
 const known = (output) => new Promise((resolve) => output.apply(resolve));
 const tls = { issuer: {}, clients: [{ name: "orders" }] };
-const cluster = (args = {}, opts = {}) => new EtcdCluster("db", { defaults: 2, namespace: "shop", tls, ...args }, opts);
+const cluster = (args = {}, opts = {}) => new EtcdCluster("db", { namespace: "shop", tls, ...args }, opts);
 const filesIn = async ({ volume }) =>
   ((await known(volume)).projected.sources ?? [])
     .flatMap(Object.values)

@@ -77,7 +77,7 @@ async function warningsOf(program: () => unknown, recorded: object[] = [], versi
   return printed.filter((text) => text.includes("@pulumi/pulumi"));
 }
 
-const cluster = (args = {}, opts = {}) => new EtcdCluster("db", { defaults: 2, ...args }, opts);
+const cluster = (args = {}, opts = {}) => new EtcdCluster("db", { ...args }, opts);
 const onHosts = (args = {}) => new EtcdHosts("vms", { hosts: [{ name: "a", address: "10.240.0.10" }], ...args });
 const issued = { tls: { issuer: {}, clients: [{ name: "orders" }] } };
 const via = (kubeconfig: unknown) => ({ provider: new k8s.Provider("k8s", { kubeconfig: kubeconfig as string }) });

@@ -18,7 +18,7 @@ function cluster(args: object): pulumi.Resource {
 const PROGRAMS: Record<string, [declare: () => pulumi.Resource, type: string]> = {
   plaintext: [() => cluster({}), "StatefulSet"],
   "an issuer": [() => cluster({ tls: { issuerRef, clients } }), "StatefulSet"],
-  "its own issuer": [() => cluster({ defaults: 2, tls: { issuer: {}, pauseCAChange: true } }), "StatefulSet"],
+  "its own issuer": [() => cluster({ tls: { issuer: {}, pauseCAChange: true } }), "StatefulSet"],
   "its own CA": [() => cluster({ tls: { ca: {}, clients } }), "StatefulSet"],
   "a paused CA": [() => cluster({ tls: { ca: {}, pauseCAChange: true } }), "StatefulSet"],
   Secrets: [() => cluster({ tls: { secrets: { server: "s", peer: "p", client: "c" } } }), "StatefulSet"],

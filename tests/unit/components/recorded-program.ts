@@ -45,9 +45,10 @@ const { allAliases } = pulumi as unknown as {
 
 /**
  * Runs the present program with the config of a recorded state. The resources return their recorded outputs, like in a
- * preview without changes, so that inputs which depend on other resources have their real values.
+ * preview without changes, so that inputs which depend on other resources have their real values. `keeps`: whether a
+ * config without `defaults: 2` gets the lines that keep its values.
  */
-export async function declaredFor(state: RecordedState): Promise<Declared[]> {
+export async function declaredFor(state: RecordedState, keeps = true): Promise<Declared[]> {
   const { project, stack } = stackOf(state);
   const noted: Noted[] = [];
   const declared: Declared[] = [];
@@ -59,7 +60,8 @@ export async function declaredFor(state: RecordedState): Promise<Declared[]> {
       const { replacementTrigger, protect = false } = note.opts;
       declared.push({ type, urns, inputs: withoutSecrets(inputs), replacementTrigger, protect });
     }
-    return { id: recorded?.id ?? `${name}-id`, state: withoutSecrets(answer(type, inputs, recorded)) };
+    const moved = !keeps && type.endsWith("Rollout") && { __spec: inputs.__spec };
+    return { id: recorded?.id ?? `${name}-id`, state: withoutSecrets({ ...answer(type, inputs, recorded), ...moved }) };
   };
   await pulumi.runtime.setMocks({ newResource, call: () => ({}) }, project, stack, true, "organization");
   pulumi.runtime.setAllConfig(configOf(state));
@@ -69,10 +71,31 @@ export async function declaredFor(state: RecordedState): Promise<Declared[]> {
   };
   // The same declaration as in the recorded program.
   const Component = `${project}:hosts` in state.config ? EtcdHosts : EtcdCluster;
-  new Component("etcd", readStackConfig(), { transformations: [taking] });
+  new Component("etcd", keeps ? withKeptValues(readStackConfig(), state) : readStackConfig(), {
+    transformations: [taking],
+  });
   // Waiting for outputs would never end: a preview does not know the outputs of a new resource.
   await waitForRPCs();
   return declared;
+}
+
+/** The arguments with the lines of docs/configuration.md that turn the defaults off, for a stack that lacks them. */
+function withKeptValues(args, { resources }: RecordedState) {
+  if (args.defaults !== undefined) return args;
+  const { spec } = fromWire(resources.find(({ type }) => type.endsWith("Rollout"))!.outputs!);
+  const { tls, settings, service, pod, hosts } = args;
+  const clients = tls?.clients?.map((each) => ({ ...each, privateKey: { encoding: "PKCS1", ...each.privateKey } }));
+  return {
+    ...args,
+    settings: { autoCompaction: { retention: 0 }, ...settings },
+    tls: tls && { peer: { membersOnly: spec.tls.peer !== undefined }, ...tls, clients },
+    ...(hosts
+      ? { protect: args.protect ?? false }
+      : {
+          service: { stableEndpoints: false, ...service },
+          pod: { liveness: spec.pod?.liveness ?? "read", topologySpreadConstraints: [], ...pod },
+        }),
+  };
 }
 
 /** The owner's ID that the first update creates. Earlier releases had no IDs. */
@@ -80,7 +103,9 @@ export const OWNER_ID = "00000000-0000-4000-8000-000000000000";
 
 /** The outputs of a resource after the first update by this code. */
 function answer(type: string, inputs: Record<string, unknown>, recorded: RecordedResource | undefined) {
-  if (type.endsWith(":Identity")) return { ...inputs, ...toWire({ ownerId: OWNER_ID }), ...recorded?.outputs };
+  // The members run with etcd's own quota, which `check` keeps.
+  const { __defaultQuota: _, ...kept } = inputs;
+  if (type.endsWith(":Identity")) return { ...kept, ...toWire({ ownerId: OWNER_ID }), ...recorded?.outputs };
   if (!type.startsWith("pulumi-nodejs:dynamic/") || !recorded?.outputs) return recorded?.outputs ?? inputs;
   return { ...toWire(fromWire(recorded.outputs)), ...withPodDefaults(inputs, recorded.outputs) };
 }

@@ -52,7 +52,7 @@ const FOUND: Record<string, (outputs: Properties) => Properties> = {
   CopiedSecret: ({ fingerprint }) => ({ current: true, fingerprint }),
   Rollout: () => ({ plan: [] }),
   Membership: () => ({ drift: [] }),
-  Identity: () => ({}),
+  Identity: ({ defaultQuota }) => ({ defaultQuota }),
   Authentication: () => ({ plan: [] }),
   HostRollout: () => ({ plan: [] }),
 };
@@ -186,3 +186,20 @@ describe.each(recordedStates())("%s", (_, state) => {
     expect(protect).toBe(model.protect ?? false);
   });
 });
+
+// The first release, and the last whose recorded stacks lack `defaults: 2`.
+describe.each(recordedStates().filter(([path]) => /^(0\.5\.0\/)?[\w-]+\.json/.test(path)))(
+  "%s moves to the defaults",
+  (_, state) => {
+    test("without losing or replacing a resource", async () => {
+      const declared = await declaredFor(state, false);
+      for (const resource of custom(state)) {
+        const { inputs, replacementTrigger } = successorOf(resource, declared);
+        expect(replacementTrigger).toEqual(resource.replacementTrigger);
+        const provider = PROVIDERS[DYNAMIC.exec(resource.type)?.[1] ?? ""];
+        const diff = await provider?.diff(resource.id!, withoutSecrets(resource.outputs!), inputs);
+        expect(diff?.replaces).toBeUndefined();
+      }
+    });
+  },
+);

@@ -1,13 +1,24 @@
-import { planRestarts } from "../../../commands/synth/walk";
-import { accessAfter, changeLines, classify, parseHosts, parsePreviousSpec, parseSpec } from "../../../config";
-import { asYaml, settledObjects } from "../../../construct/objects";
+import { keepPeers } from "../../../components/providers/hosts-peers";
+import {
+  accessAfter,
+  changeLines,
+  classify,
+  parseHosts,
+  parseSpec,
+  quantityValue,
+  quotaOf,
+  same,
+  withDefaultQuota,
+  withKeptQuota,
+} from "../../../config";
+import { settledObjects } from "../../../construct/objects";
 import { summarizePlan, summaryLines } from "../../../engine";
 import { problemsOf } from "./problems-of";
 
-const specOf = (config) => parseSpec({ defaults: 2, ...config }).spec;
+const specOf = (config) => parseSpec(config).spec;
 const issuerRef = { name: "company" };
 const hosts = [1, 2, 3].map((n) => ({ name: `etcd-${n}`, address: `10.0.0.${n}` }));
-const onHosts = (config, provided?) => parseHosts({ defaults: 2, hosts, ...config }, provided);
+const onHosts = (config, provided?) => parseHosts({ hosts, ...config }, provided);
 const secrets = { server: "server", peer: "peer", client: "client" };
 const application = { issuerRef, clients: [{ name: "orders" }] };
 
@@ -20,39 +31,46 @@ const ZONES = [
   },
 ];
 
-// Another value would restart the members of everybody who has the key.
-test("the second set equals these keys, for good", () => {
-  const written = parseSpec({
+const TURNED_OFF = {
+  service: { stableEndpoints: false },
+  settings: { autoCompaction: { retention: 0 } },
+  pod: { liveness: "read", topologySpreadConstraints: [] },
+  tls: { issuerRef, peer: { membersOnly: false }, clients: [{ name: "orders", privateKey: { encoding: "PKCS1" } }] },
+};
+
+// Another value would restart the members of every cluster.
+test("the defaults equal these keys", () => {
+  const written = specOf({
     service: { stableEndpoints: true },
     settings: { autoCompaction: { retention: "1h" } },
     pod: { liveness: "process", topologySpreadConstraints: ZONES },
     tls: { issuerRef, peer: { membersOnly: true }, clients: [{ name: "orders", privateKey: { encoding: "PKCS8" } }] },
   });
-  expect(parseSpec({ defaults: "2", tls: application })).toEqual({
-    ...written,
-    spec: { ...written.spec, defaults: 2 },
-  });
+  expect(specOf({ tls: application })).toEqual({ ...written, defaulted: ["retention", "quota", "membersOnly"] });
 });
 
-test("the first set equals a config without the key", () => {
-  expect(parseSpec({ defaults: 1, tls: application })).toEqual(parseSpec({ tls: application }));
-  expect(onHosts({ defaults: 1, tls: { ca: {} } })).toEqual(parseHosts({ hosts, tls: { ca: {} } }));
+test("`defaults: 2` changes nothing, in a config or in a stored spec", () => {
+  expect(parseSpec({ defaults: "2", tls: application })).toEqual(parseSpec({ tls: application }));
+  expect(onHosts({ defaults: 2 })).toEqual(onHosts({}));
+  const stored = { ...specOf({}), defaulted: undefined, defaults: 2 };
+  expect([same(stored, specOf({})), classify(stored, specOf({})).changes]).toEqual([true, []]);
 });
 
-test("the config that synth starts from gets the same set", () => {
-  expect(parsePreviousSpec({ defaults: 2, tls: application }, {}).spec).toEqual(specOf({ tls: application }));
+test("labels that have the names of these fields are compared", () => {
+  for (const name of ["defaults", "defaulted"])
+    expect(same(specOf({ pod: { labels: { [name]: "2" } } }), specOf({ pod: { labels: { [name]: "3" } } }))).toBe(
+      false,
+    );
 });
 
-test("explicit keys bring every previous value back", () => {
-  const former = specOf({
-    service: { stableEndpoints: false },
-    settings: { autoCompaction: { retention: 0 } },
-    pod: { liveness: "read", topologySpreadConstraints: [] },
-    tls: { issuerRef, peer: { membersOnly: false }, clients: [{ name: "orders", privateKey: { encoding: "PKCS1" } }] },
-  });
-  const { spec } = parseSpec({ tls: application });
-  expect(former).toEqual({ ...spec, defaults: 2 });
-  expect(classify(spec, former).kind).toBe("none");
+test("`defaults: 1` is refused with the lines that turn the defaults off", () => {
+  const [{ path, fix }] = problemsOf({ defaults: 1 });
+  const spec = specOf(TURNED_OFF);
+  const keys = changeLines(spec, specOf({ tls: application })).map((line) => line.split(":")[0].replace("orders", ""));
+  const named = [...fix.matchAll(/`(\S+): /g)].map(([, key]) => key);
+  expect([path, [...named, "settings.autoCompaction.mode"].sort()]).toEqual(["etcd:defaults", keys.sort()]);
+  expect([spec.pod, spec.service, spec.settings, spec.tls.peer]).toEqual([undefined, undefined, undefined, undefined]);
+  expect(() => onHosts({ defaults: 1 })).toThrow("`protect: false`");
 });
 
 test("a key that is undefined, or its empty section, gets the default", () => {
@@ -61,7 +79,7 @@ test("a key that is undefined, or its empty section, gets the default", () => {
 });
 
 test.each([0, 3, "latest", true])("%j is refused", (defaults) => {
-  expect(problemsOf({ defaults })).toMatchObject([{ path: "etcd:defaults", value: defaults, rule: "must be 1 or 2" }]);
+  expect(problemsOf({ defaults })).toMatchObject([{ path: "etcd:defaults", value: defaults, fix: "Remove the key" }]);
 });
 
 test.each([
@@ -102,13 +120,23 @@ describe("the peer port", () => {
     expect(onHosts(config, provided).spec.tls.peer).toEqual(isLimited ? { membersOnly: true } : undefined);
   });
 
-  test.each([
-    [{ tls: { secrets } }, "with etcd:tls.secrets"],
-    [{ defaults: undefined, tls: { issuerRef } }, "without etcd:defaults"],
-  ])("a change to %j warns that the limit goes", (config, cause) => {
-    expect(accessAfter(specOf({ tls: { issuerRef } }), specOf(config)).warnings).toEqual([
-      expect.stringContaining(`${cause}, port 2380 no longer admits only members`),
+  test("a change to given Secrets warns that the limit goes", () => {
+    expect(accessAfter(specOf({ tls: { issuerRef } }), specOf({ tls: { secrets } })).warnings).toEqual([
+      expect.stringContaining("with etcd:tls.secrets, port 2380 no longer admits only members"),
     ]);
+  });
+
+  test("of adopted hosts stays as it was when `adopt` is removed, until the key is set", () => {
+    const update = (olds, config) => ({ ...onHosts(config), ...keepPeers(olds, onHosts(config)) });
+    const adopted = update({}, { tls: { ca: {} }, adopt: true });
+    const later = update(update(adopted, { tls: { ca: {} } }), { tls: { ca: {} } });
+    expect(same(later.spec, adopted.spec)).toBe(true);
+    const limited = [
+      update(later, { tls: { ca: {}, peer: { membersOnly: true } } }),
+      update(onHosts({ adopt: true }), { tls: { ca: {} } }),
+      update(onHosts({ tls: { ca: {}, peer: { membersOnly: false } } }), { tls: { ca: {} } }),
+    ];
+    for (const { spec } of limited) expect(spec.tls.peer).toEqual({ membersOnly: true });
   });
 });
 
@@ -118,12 +146,11 @@ test("hosts are protected and compact, unless the config says otherwise", () => 
   expect(onHosts({ protect: false }).access.protect).toBeUndefined();
 });
 
-test("the preview lists what the key changes, and what clients notice", () => {
-  const [old, next] = [parseSpec({ tls: application }).spec, specOf({ tls: application })];
+test("the preview lists what the defaults change, and what clients notice", () => {
+  const [old, next] = [specOf(TURNED_OFF), specOf({ tls: application })];
   expect(changeLines(old, next).map((line) => line.split(":")[0])).toEqual([
     "tls.clients[orders].privateKey.encoding",
     "tls.peer.membersOnly",
-    "defaults",
     "pod.liveness",
     "pod.topologySpreadConstraints",
     "service.stableEndpoints",
@@ -135,41 +162,51 @@ test("the preview lists what the key changes, and what clients notice", () => {
   expect(page).not.toContain("check that your clients");
 });
 
-test.each([{ defaults: 1 }, { settings: { autoCompaction: { retention: 0 } } }])(
-  "%j says that history grows",
-  (more) => {
-    const [old, next] = [specOf({}), specOf(more)];
-    expect(summaryLines(summarizePlan({ steps: [], notes: [] }, old, next), old, next).join()).toContain(
-      "keeps its whole history",
-    );
-  },
-);
+test("turning compaction off says that history grows", () => {
+  const [old, next] = [specOf({}), specOf({ settings: TURNED_OFF.settings })];
+  expect(summaryLines(summarizePlan({ steps: [], notes: [] }, old, next), old, next).join()).toContain(
+    "keeps its whole history",
+  );
+});
 
-describe("YAML for GitOps", () => {
-  const podOf = (workload) => workload.spec.template.spec;
+test("YAML for GitOps has the init container, the delay and the probe", () => {
   const traits = (spec) => {
-    const { initContainers, containers } = podOf(settledObjects(spec, undefined).workload);
+    const { initContainers, containers } = settledObjects(spec, undefined).workload.spec.template.spec;
     return [initContainers?.[0].name, containers[0].lifecycle?.preStop.sleep, containers[0].livenessProbe.httpGet.path];
   };
+  expect(traits(specOf({}))).toEqual(["etcd-await-address", { seconds: 2 }, expect.stringContaining("exclude")]);
+  expect(traits(specOf({ pod: { shutdownDelaySeconds: 0 } }))[1]).toBeUndefined();
+});
 
-  test("has the safe pod settings only with the key", () => {
-    expect(traits(parseSpec({}).spec)).toEqual([undefined, undefined, "/livez"]);
-    expect(traits(specOf({}))).toEqual(["etcd-await-address", { seconds: 2 }, expect.stringContaining("exclude")]);
-    expect(traits(specOf({ pod: { shutdownDelaySeconds: 0 } }))[1]).toBeUndefined();
-  });
+describe("the quota", () => {
+  const sized = (size, more = {}) => specOf({ storage: { size }, ...more });
 
-  const spelled = { settings: specOf({}).settings, pod: specOf({}).pod, service: { stableEndpoints: true } };
+  test.each(["450Mi", "512Mi", "1G", "1Gi", "2Gi", "4Gi", "4.8Gi", "5Gi", "8Gi"])(
+    "fits %s twice, with the log",
+    (size) => {
+      const { spec, warnings } = parseSpec({ storage: { size } });
+      expect(2 * quotaOf(spec) + 6 * 64e6).toBeLessThanOrEqual(0.9 * quantityValue(size));
+      expect(warnings).toEqual([]);
+    },
+  );
 
   test.each([
-    ["set", {}, { defaults: 2 }],
-    ["removed", { defaults: 2 }, {}],
-    ["set in the place of the same keys", spelled, { defaults: 2 }],
-  ])("gets there with one rolling restart if the key is %s", async (_, from, to) => {
-    const [old, next] = [from, to].map((config) => parseSpec(config).spec);
-    const { stages } = await planRestarts(old, next, { from: undefined, to: undefined });
-    expect(stages.map(({ folder }) => folder)).toEqual(["1-restart"]);
-    expect(stages[0].objects).toContainEqual(
-      expect.objectContaining({ spec: asYaml(settledObjects(next, undefined).workload).spec }),
-    );
+    ["10Mi", "16Mi"],
+    ["256Mi", "64Mi"],
+    ["1Gi", "277Mi"],
+    ["5Gi", undefined],
+  ])("for %s is %s", (size, quota) => expect(sized(size).settings.quota).toBe(quota));
+
+  test("that the config sets is never replaced", () => {
+    for (const more of [{ settings: { quota: "100Mi" } }, { extraArgs: { "quota-backend-bytes": 104857600 } }])
+      expect(quotaOf(withDefaultQuota(sized("1Gi", more), "20Mi"))).toBe(104857600);
+  });
+
+  test.each([
+    ["has etcd's", withDefaultQuota(sized("1Gi"), undefined), undefined],
+    ["was created on smaller volumes", sized("1Gi"), "277Mi"],
+    ["had the key", sized("1Gi", { settings: { quota: "100Mi" } }), "738Mi"],
+  ])("of a lock file's cluster that %s", (_, running, quota) => {
+    expect(withKeptQuota(sized("2Gi"), running).settings.quota).toBe(quota);
   });
 });

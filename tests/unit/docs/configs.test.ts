@@ -32,14 +32,7 @@ test("the configs beside KubeDB's four requests are the operations that docs/kub
   expect(rows.map((_, index) => classify(specs[index], specs[index + 1]!).kind)).toEqual(rows.map((row) => row[2]));
 });
 
-describe("what a reader copies as a whole has the recommended defaults", () => {
-  // A block that names no cluster or namespace only adds keys to a config.
-  const complete = CONFIGS.filter(([, config]) => "etcd:name" in config || "etcd:namespace" in config);
-  const programs = PAGES.flatMap((page) => {
-    const calls = readFileSync(join(ROOT, page), "utf8").match(/new Etcd(Cluster|Hosts)\([^,]+, \{.*?\);$/gms) ?? [];
-    return calls.map((call) => [page, call]);
-  });
-
-  test.each(complete)("the config in %s", (_, config) => expect(config["etcd:defaults"]).toBe(2));
-  test.each(programs)("the program in %s", (_, call) => expect(call).toContain("defaults: 2"));
+test("no guide has the key `defaults`, which has no effect", () => {
+  const guides = PAGES.filter((page) => !/upgrading|CHANGELOG/.test(page));
+  expect(guides.filter((page) => /\bdefaults:? 2/.test(readFileSync(join(ROOT, page), "utf8")))).toEqual([]);
 });

@@ -38,7 +38,7 @@ test.each([
 });
 
 test("every field that pulumi-etcd renders is reserved", () => {
-  const { template } = renderWorkload(parseSpec({ defaults: 2 }).spec, { stage: PLAIN }).spec;
+  const { template } = renderWorkload(parseSpec({}).spec, { stage: PLAIN }).spec;
   expect(Object.keys(reservedPodFields())).toEqual(expect.arrayContaining(Object.keys(template.spec)));
 });
 

@@ -230,6 +230,7 @@ describe("annotations of the workload", () => {
       certificates: names,
       client: { auth: "required", alsoPlaintext: false },
       cipherSuites: [],
+      peer: { membersOnly: true },
     });
     expect(renderWorkload(spec, { stage: PLAIN }).metadata.annotations).not.toHaveProperty(TLS_SETTINGS);
   });
@@ -247,7 +248,8 @@ describe("annotations of the workload", () => {
   test("TLS settings that an older record lacks have their defaults", () => {
     const { certificates } = spec.tls!;
     const older = renderWorkload({ ...spec, tls: { certificates } }, { stage: TLS });
-    expect(older.spec).toEqual(final.spec);
+    const open = { ...spec, tls: { ...spec.tls!, peer: undefined } };
+    expect(older.spec).toEqual(renderWorkload(open, { stage: TLS }).spec);
     expect(Object.keys(JSON.parse(older.metadata.annotations?.[TLS_SETTINGS] ?? ""))).toEqual(["certificates"]);
   });
 

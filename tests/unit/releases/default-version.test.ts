@@ -61,20 +61,20 @@ test.each([
   });
 });
 
-describe("the defaults of the liveness probe and of the volume for snapshots", () => {
-  async function defaultsOf({ faults }, olds, more = {}) {
+describe("the default size of the volume for snapshots", () => {
+  async function sizeOf({ faults }, olds, more = {}) {
     const { name, namespace, workload } = plainSpec();
     const news = { stack: "organization/etcd/test", place: { name, namespace, workload }, backupSize: "40Gi", ...more };
     const inputs = { ...news, ...identity.inputsWithoutPlan(olds, news) };
-    const { liveness, backupSize } = {
+    const { backupSize } = {
       ...inputs,
       ...(await faults.run((ports) => identity.check(ports, olds, inputs, new Command().sessionOf({})))),
     };
-    return [liveness, backupSize];
+    return backupSize;
   }
 
-  async function running(spec = plainSpec(3, { defaults: undefined })) {
-    const scenario = await Scenario.settled(spec);
+  async function running() {
+    const scenario = await Scenario.settled(plainSpec());
     const claim = { metadata: { name: "db-backups" }, spec: { resources: { requests: { storage: "16Gi" } } } };
     scenario.world.surroundings.set("PersistentVolumeClaim/db-backups", claim);
     return scenario;
@@ -82,25 +82,18 @@ describe("the defaults of the liveness probe and of the volume for snapshots", (
 
   const ownerId = OWNER.split(" ")[1];
 
-  test("are the new ones for a new cluster", async () => {
-    expect(await defaultsOf(new Scenario(plainSpec()), {})).toEqual(["process", "40Gi"]);
+  test("is the new one for a new cluster", async () => {
+    expect(await sizeOf(new Scenario(plainSpec()), {})).toBe("40Gi");
   });
 
-  test("stay for the state of an earlier release, and after a lost state", async () => {
-    expect(await defaultsOf(await running(), { ownerId })).toEqual(["read", "16Gi"]);
-    expect(await defaultsOf(await running(), {}, { adopt: ownerId })).toEqual(["read", "16Gi"]);
-    const newer = await running(plainSpec(3, { pod: { liveness: "process" } }));
-    expect(await defaultsOf(newer, {}, { adopt: ownerId })).toEqual(["process", "16Gi"]);
+  test("stays for the state of an earlier release, and after a lost state", async () => {
+    expect(await sizeOf(await running(), { ownerId })).toBe("16Gi");
+    expect(await sizeOf(await running(), {}, { adopt: ownerId })).toBe("16Gi");
   });
 
-  test("never need a leader, so that removing the key ends that probe", async () => {
-    const cluster = await running(plainSpec(3, { pod: { liveness: "leader" } }));
-    expect(await defaultsOf(cluster, {}, { adopt: ownerId })).toEqual(["process", "16Gi"]);
-  });
-
-  test("stay when the quota changes", async () => {
-    const olds = { ownerId, liveness: "process", backupSize: "20Gi" };
-    expect(await defaultsOf(await running(), olds)).toEqual(["process", "20Gi"]);
+  test("stays when the quota changes", async () => {
+    const olds = { ownerId, backupSize: "20Gi" };
+    expect(await sizeOf(await running(), olds)).toBe("20Gi");
   });
 
   test.each([

@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster } from "../../../components";
+import { withDefaultQuota } from "../../../config";
 import { NEWEST_PATCHES } from "../../../config/bugs/table";
-import { Scenario, tlsSpec } from "../../simulation/world";
+import { plainSpec, Scenario, tlsSpec } from "../../simulation/world";
 import { previewProgram } from "./preview";
 
 const imagesIn = (object) => new Set(JSON.stringify(object).match(/quay[^"]+/g));
@@ -12,14 +13,13 @@ test.each([
   ["608230b1", "3.7.3"],
   ["691e4637", "3.7.3"],
   ["cb029d1b", "3.7.3"],
-  ["0.4.0", "3.7.3"],
   ["0.5.0", "3.7.3"],
   ["0.6.0", "3.7.5"],
   ["0.7.0", "3.7.5"],
 ])(
   "the program of %s previews no restart of its etcd %s",
   async (release, version) => {
-    const scenario = await Scenario.settled(tlsSpec(3, { version, defaults: undefined }));
+    const scenario = await Scenario.settled(tlsSpec(3, { version }));
     const { declared, outputs, rollout, warnings } = await previewProgram(
       () => require(`./${release}/program`),
       scenario,
@@ -43,6 +43,11 @@ test.each([
   120_000,
 );
 
+test("the program of 0.4.0, which has `defaults: 1`, is told what to write", async () => {
+  const previewing = previewProgram(() => require("./0.4.0/program"), await Scenario.settled(tlsSpec()));
+  await expect(previewing).rejects.toThrow(/defaults.*Remove the key.*settings.autoCompaction.retention: 0/s);
+});
+
 test.each([
   ["no version", "3.6.16", {}, 0],
   ["an empty Output", "3.6.16", { version: pulumi.output(undefined) }, 0],
@@ -51,12 +56,30 @@ test.each([
 ])(
   "with %s, members and backups of etcd 3.6.16 get %s",
   async (_, version, chosen, restarts) => {
-    const scenario = await Scenario.settled(tlsSpec(3, { version: "3.6.16", tls: undefined, defaults: undefined }));
+    const scenario = await Scenario.settled(tlsSpec(3, { version: "3.6.16", tls: undefined }));
     const args = { name: "db", namespace: "data", replicas: 3, backup: { schedule: "@daily" }, ...chosen };
     const { declared, rollout } = await previewProgram(() => ({ urn: new EtcdCluster("db", args).urn }), scenario);
     expect(rollout.cost.restarts).toBe(restarts);
     for (const kind of ["StatefulSet", "CronJob"])
       expect(imagesIn(declared[`${kind} db`])).toEqual(new Set([`quay.io/coreos/etcd:v${version}`]));
+  },
+  120_000,
+);
+
+test.each([
+  ["etcd's own quota", undefined, "1Gi", []],
+  ["the quota of smaller volumes", "277Mi", "2Gi", ["--quota-backend-bytes=290455552"]],
+])(
+  "members that have %s keep it",
+  async (_, quota, size, flags) => {
+    const scenario = await Scenario.settled(withDefaultQuota(plainSpec(3, { storage: { size: "1Gi" } }), quota));
+    const { dynamic } = scenario.state;
+    const identity = dynamic.resources.get("identity ");
+    dynamic.record("identity ", { ...identity, inputs: { ...identity.inputs, __defaultQuota: quota } });
+    const args = { name: "db", namespace: "data", storage: { size } };
+    const { declared, rollout } = await previewProgram(() => ({ urn: new EtcdCluster("db", args).urn }), scenario);
+    expect(rollout.cost.restarts).toBe(0);
+    expect(JSON.stringify(declared["StatefulSet db"]).match(/--quota[^"]+/g) ?? []).toEqual(flags);
   },
   120_000,
 );

@@ -14,7 +14,6 @@ import { checkCode } from "../failures";
 import { EngineKilled } from "../faults";
 import { Invariants } from "../invariants";
 import { authority, issue } from "../leaves";
-import { DEFAULTS } from "../specs";
 import type { Ending } from "../tally";
 import { BEGINNING } from "../timeline";
 import { type HostFault, HostFaults } from "./faults";
@@ -206,7 +205,6 @@ export class HostsScenario {
     const all = Array.from({ length: this.replicas }, (_, i) => ({ name: `db-${i}`, address: `10.0.0.${10 + i}` }));
     const hosts = listed?.map((i) => all[i]) ?? all;
     const config = {
-      ...DEFAULTS,
       name: "db",
       hosts,
       rollout: {

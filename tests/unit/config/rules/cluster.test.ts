@@ -5,7 +5,7 @@ describe("refusals", () => {
   test.each<[string, Record<string, unknown>, string, RegExp]>([
     ["unknown key", { replica: 3 }, "etcd:replica", /Did you mean `replicas`/],
     ["unknown key in JSON text", { storage: '{"sise":"1Gi"}' }, "etcd:storage.sise", /`size`/],
-    ["unknown key that resembles no other", { xyzzy: 1 }, "etcd:xyzzy", /Choose from `defaults`, `name`/],
+    ["unknown key that resembles no other", { xyzzy: 1 }, "etcd:xyzzy", /Choose from `name`, `namespace`/],
     ["long name", { name: "a".repeat(53) }, "etcd:name", /52 characters/],
     ["upper-case name", { name: "Etcd" }, "etcd:name", /DNS label/],
     ["name that begins with a digit", { name: "1etcd" }, "etcd:name", /a letter first/],

@@ -54,7 +54,6 @@ const subject = (prefix: string): Record<string, Sample> => ({
 
 /** A value for each key that changes objects. Sections are here if they have an effect of their own. */
 export const SAMPLES: Record<string, Sample> = {
-  defaults: { value: 2 },
   name: { value: "orders" },
   namespace: { value: "databases" },
   createNamespace: { value: false },

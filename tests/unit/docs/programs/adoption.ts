@@ -1,7 +1,6 @@
 import { EtcdHosts } from "pulumi-etcd";
 
 const etcd = new EtcdHosts("etcd", {
-  defaults: 2,
   adopt: true,
   hosts: [
     { name: "node1", address: "10.240.0.10" },

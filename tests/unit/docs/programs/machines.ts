@@ -19,7 +19,6 @@ const hosts = Object.entries(images).map(([name, image]) => {
 });
 
 const etcd = new EtcdHosts("etcd", {
-  defaults: 2,
   hosts,
   binary: { file: "./etcd", sha256: "..." }, // what `sha256sum etcd` prints
   tls: { ca: {} },

@@ -55,7 +55,7 @@ test("an account that may not list policies gets no warning", async () => {
 test("only `egress` limits outgoing connections, and Jobs reach beyond the cluster only for a storage", () => {
   const rules = (config) =>
     Object.fromEntries(renderNetworkPolicy(specOf(config)).map(({ metadata, spec }) => [metadata.name, spec.egress]));
-  expect(rules({ ...inBucket, defaults: 2, networkPolicy: {} })).toEqual({ etcd: undefined });
+  expect(rules({ ...inBucket, networkPolicy: {} })).toEqual({ etcd: undefined });
   const networkPolicy = { egress: {} };
   expect(rules({ ...inBucket, networkPolicy })["etcd-jobs-egress"]).toContainEqual({});
   expect(rules({ backup: { schedule: "@daily" }, networkPolicy })["etcd-jobs-egress"]).not.toContainEqual({});

@@ -167,6 +167,8 @@ export interface PublicStatus {
   applied: number;
   /** The last log entry that the member knows to be committed. 0 until its Raft state has changed since it started. */
   committed?: number;
+  /** Number of the member's own proposals that it has not applied yet. */
+  pending?: number;
   /** The revision of the member's data. */
   revision?: number;
   /** Rises with each change of users and roles. */

@@ -1,3 +1,5 @@
+import { watchNamespaces } from "./resources/declared-namespaces";
+
 export type * from "./arguments/args";
 export type * from "./arguments/hosts-args";
 export type * from "./arguments/issuer-args";
@@ -10,3 +12,5 @@ export { EtcdHosts, type EtcdHostsArgs, type HostCertificate } from "./hosts/etc
 export { hostSans } from "./hosts/host-sans";
 export { EtcdIssuer } from "./issuer/etcd-issuer";
 export type * from "./state/outputs";
+
+watchNamespaces();

@@ -1,5 +1,6 @@
 import { App, Chart } from "cdk8s";
 import {
+  type AddedMetadata,
   type BackupSpec,
   type EtcdSpec,
   type IssuerSpec,
@@ -18,6 +19,7 @@ import { renderHostSet } from "./hosts";
 import { CaIssuer } from "./issuer";
 import { EtcdNamespace } from "./namespace";
 import { MemberNetworkPolicy } from "./network-policy";
+import { withoutPruning } from "./not-pruned";
 import { MemberMonitor } from "./pod-monitor";
 import { RestoreJob, type WriteTask, writePod } from "./restore";
 import { MemberRules } from "./rules";
@@ -62,6 +64,7 @@ export { DNS_PORTS } from "./egress-policies";
 export { podFlags } from "./flags";
 export * from "./hosts";
 export { COMPONENT, clusterLabels, labels, memberSelector } from "./labels";
+export { againstPruning, neverPruned, withoutPruning } from "./not-pruned";
 export { fullName, objectKey, pulumiId } from "./object-names";
 export { SERVER_PATH, TRUST_PATH } from "./place";
 export { POD_MONITOR } from "./pod-monitor";
@@ -196,12 +199,14 @@ export function renderIssuer(issuer: IssuerSpec | undefined): KubeObject[] {
   return issuer ? synthesize(issuer, (scope) => new CaIssuer(scope, "issuer", issuer)) : [];
 }
 
-/** The issuer's objects with the owner annotation. A cluster's own issuer has none. */
+/** The issuer's objects as Pulumi declares them. A cluster's own issuer has no owner annotation. */
 export function renderOwnedIssuer(issuer: IssuerSpec, stack: string | undefined): KubeObject[] {
-  return renderIssuer(issuer).map(({ metadata, ...object }) => ({
-    ...object,
-    metadata: { ...metadata, annotations: { ...metadata.annotations, ...(stack !== undefined && { [OWNER]: stack }) } },
-  })) as KubeObject[];
+  return renderIssuer(issuer).map(({ metadata, spec, ...object }) => {
+    const { secretTemplate: key } = spec as { secretTemplate?: AddedMetadata };
+    const annotations = withoutPruning({ ...metadata.annotations, ...(stack !== undefined && { [OWNER]: stack }) });
+    const ofKey = key && { secretTemplate: { ...key, annotations: withoutPruning(key.annotations) } };
+    return { ...object, metadata: { ...metadata, annotations }, spec: { ...(spec as object), ...ofKey } };
+  }) as KubeObject[];
 }
 
 /** The ConfigMap with the CA certificates in `pem`. Throws if there is none. */

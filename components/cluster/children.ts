@@ -3,6 +3,7 @@ import { type EtcdSpec, newBackupSize } from "../../config";
 import {
   CLIENT_STAGE,
   finalStage,
+  neverPruned,
   PEER_STAGE,
   renderDisruptionBudget,
   renderMemberServices,
@@ -19,6 +20,7 @@ import { offeredVersion, withKeptDefaults } from "../arguments/kept-defaults";
 import { Protection } from "../options/protection";
 import { connectionOf, providerRef } from "../resources/connection";
 import { type ChildContext, Identity, type IdentityArgs, Membership, Rollout } from "../resources/dynamic";
+import { Ownership } from "../resources/guards";
 import { type ComingObject, declareObject, kubernetesResource } from "../resources/kubernetes-resource";
 import { failIfOutageIsNear } from "../resources/near-outages";
 import type { ObjectParent } from "../resources/object-parent";
@@ -55,7 +57,9 @@ const HIDDEN_IN_DIFFS = [
  */
 const IGNORED_CHANGES = ["spec.volumeClaimTemplates"];
 
-interface Context extends Pick<IdentityArgs, "replacesNamespace"> {
+type AboutNamespace = Pick<IdentityArgs, "replacesNamespace" | "unprovenNamespaces">;
+
+interface Context extends AboutNamespace {
   /** The certificates whose files the program has copied with `client().files()` so far. */
   copiedFiles: () => Clients["copied"] | undefined;
 }
@@ -79,12 +83,12 @@ export function declareChildren(
   name: string,
   args: EtcdClusterArgs,
   validated: ClusterArgs,
-  { replacesNamespace, copiedFiles }: Context,
+  { copiedFiles, ...aboutNamespace }: Context,
 ): Children {
   const own = { name, parent: component, connection: connectionOf(component, name) };
   const identity = declareIdentity(component, own, validated, {
     defaultVersion: offeredVersion(args),
-    replacesNamespace,
+    ...aboutNamespace,
   });
   // `place`: the name, parent, connection and first resource that all other children need.
   const place = { ...own, first: identity };
@@ -123,7 +127,7 @@ export function declareChildren(
   const copied = rollout.urn.apply(() => copiedFiles());
   const membership = new Membership(
     name,
-    { spec: cluster.spec, rolloutCompletedAt: rollout.completedAt, copied },
+    { spec: cluster.spec, owner, rolloutCompletedAt: rollout.completedAt, copied },
     { parent: component, connection: place.connection, dependsOn: [workload] },
   );
   const ready = [membership, ...declareAuthentication(place, cluster, membership)];
@@ -136,10 +140,10 @@ function declareIdentity(
   component: ObjectParent,
   { name, connection }: ChildContext,
   validated: ClusterArgs,
-  further: Pick<IdentityArgs, "defaultVersion" | "replacesNamespace">,
+  further: Pick<IdentityArgs, "defaultVersion"> & AboutNamespace,
 ): Identity {
   const { withPlaceholders, adopt, spec: coming } = validated;
-  const place = validated.from(({ name, namespace, workload }) => ({ name, namespace, workload }));
+  const place = validated.from(placeOf);
   const args = {
     stack: stackName(),
     place,
@@ -171,7 +175,7 @@ function declareSupportingObjects(
     ? [
         kubernetesResource(
           name,
-          validated.object(renderNamespace),
+          validated.object((spec) => neverPruned(renderNamespace(spec))),
           {
             parent: component,
             existing,
@@ -222,13 +226,16 @@ function declareAfterVerification(
   membership: Membership,
   ready: pulumi.Resource[],
 ): void {
-  const { name } = place;
-  const dependsOn = [
-    ...ready,
-    ...declareMonitoring(place, cluster, membership),
-    ...declareBackup(place, cluster, membership),
-  ];
-  new Protection(name, { parent: component, dependsOn, ...protection(cluster.protect) });
+  const { name, connection, first } = place;
+  const objects = [...declareMonitoring(place, cluster, membership), ...declareBackup(place, cluster, membership)];
+  const owned = { place: cluster.from(placeOf), owner: first!.owner };
+  const guards =
+    objects.length > 0 ? [new Ownership(name, owned, { parent: component, connection, dependsOn: objects })] : [];
+  new Protection(name, {
+    parent: component,
+    dependsOn: [...ready, ...objects, ...guards],
+    ...protection(cluster.protect),
+  });
 }
 
 function declareWorkload(
@@ -268,6 +275,10 @@ function declareWorkload(
         mayWait(component, urn, last, spec),
       ),
   );
+}
+
+function placeOf({ name, namespace, workload }: EtcdSpec): Pick<EtcdSpec, "name" | "namespace" | "workload"> {
+  return { name, namespace, workload };
 }
 
 /** Omits `protect: false`, which would override a protection that only Pulumi's engine knows about. */

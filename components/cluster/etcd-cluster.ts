@@ -21,9 +21,11 @@ import { withChildAliases } from "../resources/child-aliases";
 import { providerOf } from "../resources/connection";
 import { dependingOn } from "../resources/depending-on";
 import { ifPresent } from "../resources/known";
+import { unprovenNamespaces } from "../resources/namespace-deletion";
 import { replacesNamespace } from "../resources/namespace-origin";
 import { ObjectParent } from "../resources/object-parent";
 import { lastOperation } from "../resources/rollout-outputs";
+import { CLUSTER_LOSS } from "../state/deletable-namespace";
 import type { Condition, LastOperation, Member } from "../state/outputs";
 import { declareChildren } from "./children";
 import { Clients } from "./clients";
@@ -131,12 +133,17 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     mapInput(validated.namespace, (namespace) =>
       declareOnce({ ...validated.withPlaceholders, namespace }, providerOf(this)),
     );
+    const home = { component: name, argument: args.namespace, namespace: validated.namespace, loss: CLUSTER_LOSS };
     const { cluster, place, namespace, services, rollout, workload, membership, ready } = declareChildren(
       this,
       name,
       detached,
       validated,
-      { replacesNamespace: replacesNamespace(args.namespace), copiedFiles: () => clientsOf.get(this)?.copied },
+      {
+        replacesNamespace: replacesNamespace(args.namespace),
+        unprovenNamespaces: unprovenNamespaces(home),
+        copiedFiles: () => clientsOf.get(this)?.copied,
+      },
     );
     this.namespace = pulumi
       .output(originsOf(args.namespace))

@@ -12,9 +12,11 @@ import { declareProtection } from "../options/protection";
 import { withChildAliases } from "../resources/child-aliases";
 import { connectionOf, providerRef } from "../resources/connection";
 import { dependingOn } from "../resources/depending-on";
+import { unprovenNamespaces } from "../resources/namespace-deletion";
 import { replacesNamespace } from "../resources/namespace-origin";
 import { ObjectParent } from "../resources/object-parent";
 import { stackName } from "../resources/rollout-outputs";
+import { ISSUER_LOSS } from "../state/deletable-namespace";
 import type { IssuerReference } from "../state/outputs";
 import { declareIssuer, previousGenerationKeeper } from "./issuer";
 import { namespaceOfIssuer } from "./namespace";
@@ -53,11 +55,18 @@ export class EtcdIssuer extends ObjectParent {
     const { withPlaceholders, resolved, awaits } = readArgs(taken, opts, reader);
     const place = { name, parent: this, connection: connectionOf(this, name) };
     const facts = { path: "", stack: stackName(), awaits, via: providerRef(this) };
+    const namespace = namespaceOfIssuer(this, taken, reader, resolved);
     const objects = declareIssuer(place, {
       ...facts,
       withPlaceholders: withPlaceholders.spec,
-      namespace: namespaceOfIssuer(this, taken, reader, resolved),
+      namespace,
       replacesNamespace: replacesNamespace(args.namespace),
+      unprovenNamespaces: unprovenNamespaces({
+        component: name,
+        argument: args.namespace,
+        namespace,
+        loss: ISSUER_LOSS,
+      }),
       from: (map) => mapInput(resolved, ({ spec }) => map(spec)),
     });
     const keep = previousGenerationKeeper(() => place, withPlaceholders.spec, facts, objects);

@@ -1,8 +1,9 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { type IssuerSpec, issuerName, METADATA_FIELDS, ownIssuerOf } from "../../config";
-import { type KubeObject, renderIssuer, renderOwnedIssuer } from "../../manifests";
+import { type KubeObject, renderOwnedIssuer } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { type ChildContext, IssuerSecret, type IssuerSecretArgs } from "../resources/dynamic";
+import { IssuerUse } from "../resources/guards";
 import { type Dependency, kubernetesResource } from "../resources/kubernetes-resource";
 import { ResourceGroup } from "../resources/resource-group";
 import { findPredecessor } from "./predecessor";
@@ -11,7 +12,10 @@ import type { KeepIssuer } from "./shared";
 
 /** The validated settings of an issuer. */
 interface Settings
-  extends Pick<IssuerSecretArgs, "path" | "stack" | "awaits" | "via" | "namespace" | "replacesNamespace"> {
+  extends Pick<
+    IssuerSecretArgs,
+    "path" | "stack" | "awaits" | "via" | "namespace" | "replacesNamespace" | "unprovenNamespaces"
+  > {
   /** Has placeholders for Outputs, but the real names of all objects. */
   withPlaceholders: IssuerSpec;
   from<T>(map: (issuer: IssuerSpec) => T): pulumi.Input<T>;
@@ -42,14 +46,16 @@ export function declareIssuer(
     const object = {
       ...outline,
       metadata: { ...metadata, labels, annotations, ...(metadata.namespace !== undefined && { namespace }) },
-      spec: from((each) => renderIssuer(each)[index]!.spec),
+      spec: from((each) => renderOwnedIssuer(each, facts.stack)[index]!.spec),
     } as KubeObject;
     const isRoot = metadata.name !== secret.secretName;
     if (isRoot && hasRoot) continue;
     const opts = { parent, existing: key.existing, dependsOn: [...declared] };
     declared.push(kubernetesResource(isRoot ? `${name}-root` : title, object, opts));
   }
-  return declared;
+  if (facts.stack === undefined) return declared;
+  const use = { kind: withPlaceholders.kind, namespace, secretName: secret.secretName };
+  return [...declared, new IssuerUse(title, use, { parent, connection, dependsOn: declared })];
 }
 
 export function previousGenerationKeeper(

@@ -224,6 +224,7 @@ const ONLY_FOR_CHECK = [
   "createsNoObjects",
   "coming",
   "recorded",
+  "unprovenNamespaces",
   "ownServer",
   "former",
   "adopting",

@@ -23,6 +23,7 @@ import {
   shareFields,
 } from "../../engine";
 import { fullName, ownerText } from "../../manifests";
+import { CLUSTER_LOSS } from "../state/deletable-namespace";
 import { renamedText } from "../state/renamed";
 import { holder } from "./access";
 import { isReadOnlyPreview } from "./account";
@@ -30,6 +31,7 @@ import { type CommonInputs, ifKnown, isUnknown, type Methods } from "./base";
 import { type Corrections, findCorrections, seededLine } from "./corrections";
 import { findFailedWrites } from "./failed-writes";
 import { assertUnmoved } from "./moved";
+import { assertNamespaceStays } from "./namespace-deletion";
 import type { ProviderPorts } from "./ports";
 import { checkRoute, claimPlace, type Preflight, reviewWorkload } from "./preflight";
 import { namespaceRefusal, oldDependenciesRefusal } from "./replacements";
@@ -77,8 +79,6 @@ interface IdentityInputs extends CommonInputs, Preflight, Corrections {
   readOnlyPreview?: true;
 }
 
-const LOSS = "the members and their volumes";
-
 /**
  * The owner of the cluster: an ID that is created with the stack's state and survives a rename of the stack, project or
  * backend. It is the cluster's first resource, so that an update of another stack's cluster fails before it changes
@@ -98,6 +98,12 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const kept = ownerId === undefined ? {} : { ownerId };
     if (!place) return { ...kept, ...scriptDefaults(olds) };
     if (!ports) return kept;
+    await assertNamespaceStays({
+      stack,
+      namespace: place.namespace,
+      urns: news.unprovenNamespaces,
+      loss: CLUSTER_LOSS,
+    });
     claimPlace(ports, place, news, command);
     const route = await checkRoute(olds, news, () => ports.kube.workload(place as EtcdSpec), command);
     if (route.stop) return { ...kept, ...route };
@@ -110,7 +116,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const live = early(ports.kube.workload(place as EtcdSpec));
     const existing = early(existingOf(ports, olds, news));
     const corrections = early(findCorrections(ports, olds, coming, { owner, recorded: news.recorded }));
-    if (news.replacesNamespace && (await live)) throw namespaceRefusal(place.namespace, LOSS);
+    if (news.replacesNamespace && (await live)) throw namespaceRefusal(place.namespace, CLUSTER_LOSS);
     const step = await claimCluster(ports, place, { owner, adopt }).catch((error: unknown) => {
       // Only the program can look the owner up in the state.
       if (error instanceof ForeignOwner && dryRun && ownerId === undefined) return error;
@@ -165,7 +171,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
 
   veto({ place }, stored) {
     if (place && isUnknown(stored.place)) return oldDependenciesRefusal(place.name);
-    return isUnknown(stored.replacesNamespace) ? namespaceRefusal(stored.place!.namespace, LOSS) : undefined;
+    return isUnknown(stored.replacesNamespace) ? namespaceRefusal(stored.place!.namespace, CLUSTER_LOSS) : undefined;
   },
 
   needsApply: ({ reclaims, shares, remakesBackupClaim, seeded }) =>

@@ -15,9 +15,11 @@ export const {
   copiedSecret,
   identity,
   issuerSecret,
+  issuerUse,
   leafSecret,
   membership,
   migration,
+  ownership,
   rollout,
   trustBundle,
 } = kubernetesProviders(portsFor);

@@ -3,17 +3,21 @@ import {
   deletedObjects,
   findExisting,
   foreignIssuerProblems,
+  issuerInUseProblems,
   keepForeignFields,
   ownIssuerProblems,
   Refusal,
   releaseIssuedSecret,
+  tolerate,
 } from "../../engine";
 import { renderOwnedIssuer } from "../../manifests";
+import { ISSUER_LOSS } from "../state/deletable-namespace";
 import { renamedText } from "../state/renamed";
 import { ifKnown, isUnknown } from "./base";
 import type { Connection } from "./connection";
 import { findFailedWrites } from "./failed-writes";
 import { type HeldSecret, secretMethods } from "./held-secret";
+import { assertNamespaceStays } from "./namespace-deletion";
 import type { ProviderPorts } from "./ports";
 import { checkRoute, type Preflight } from "./preflight";
 import { namespaceRefusal, oldDependenciesRefusal } from "./replacements";
@@ -43,14 +47,19 @@ interface IssuerInputs extends HeldSecret, Preflight {
   replaces?: string | undefined;
 }
 
-const LOSS = "the key of the CA";
-
 /**
  * Represents the Secret with the private key of an issuer's CA. All of the issuer's objects depend on it, so it is
  * checked before any of them changes, and the key is deleted last.
  */
 export const issuerSecret = secretMethods<IssuerInputs>({
   async check(ports, olds, { path, stack, awaits, dryRun, ...news }, session) {
+    if (stack !== undefined)
+      await assertNamespaceStays({
+        stack,
+        namespace: news.namespace,
+        urns: news.unprovenNamespaces,
+        loss: ISSUER_LOSS,
+      });
     const replaces = stack === undefined ? undefined : await findReplacedCa(ports, olds, news);
     const issuer = ifKnown(news.issuer);
     if (!issuer) return { replaces };
@@ -63,17 +72,26 @@ export const issuerSecret = secretMethods<IssuerInputs>({
       ports.kube.get("v1", "Secret", news.namespace, last.secretName ?? news.secretName);
     const route = stack === undefined ? {} : await checkRoute(last, { ...news, dryRun }, key, session.command);
     if (route.stop) return route;
-    if (news.replacesNamespace && (await key())) throw namespaceRefusal(news.namespace, LOSS);
+    if (news.replacesNamespace && (await key())) throw namespaceRefusal(news.namespace, ISSUER_LOSS);
     const isNew = olds.secretName !== news.secretName || olds.namespace !== news.namespace;
-    const [found, foreign] = await Promise.all([
+    const isShared = isNew && stack !== undefined;
+    const previous = isShared && last.secretName !== news.secretName ? last.secretName : undefined;
+    const [found, foreign, inUse] = await Promise.all([
       // If a cluster's own issuer has lost its signer, the cluster reports that without blocking the update.
       ownIssuerProblems(ports, issuer, path, stack === undefined && same(olds.issuer, issuer)),
-      isNew && stack !== undefined ? foreignIssuerProblems(ports, issuer, stack) : [],
+      isShared ? foreignIssuerProblems(ports, issuer, stack) : [],
+      previous &&
+        news.recorded &&
+        issuerInUseProblems(ports, { ...(olds.issuer ?? issuer), secretName: previous }, news.recorded.names).catch(
+          // The update checks this again, with its own account.
+          dryRun ? tolerate("not-found", "forbidden") : tolerate("not-found"),
+        ),
     ]);
     const problems = [
       ...(olds.issuer ? changedCaProblems(olds.issuer, issuer, path).map(withoutCode) : []),
       ...found.filter(({ missing }) => !(missing && awaits && dryRun)),
       ...foreign,
+      ...(inUse || []),
     ];
     if (problems.length > 0) throw new Refusal(problems);
     const objects = renderOwnedIssuer(issuer, stack);
@@ -91,7 +109,7 @@ export const issuerSecret = secretMethods<IssuerInputs>({
 
   veto({ issuer, stack }, stored) {
     if (stack !== undefined && isUnknown(stored.issuer)) return oldDependenciesRefusal(issuer.name);
-    return isUnknown(stored.replacesNamespace) ? namespaceRefusal(stored.namespace, LOSS) : undefined;
+    return isUnknown(stored.replacesNamespace) ? namespaceRefusal(stored.namespace, ISSUER_LOSS) : undefined;
   },
 
   inputsWithoutPlan: ({ existing }) => ({ existing }),

@@ -7,6 +7,7 @@ import {
   type Labelling,
   labellingPort,
   tolerate,
+  unprunedPort,
 } from "../../engine";
 import { renderServices } from "../../manifests";
 import { announceOtherUpdate } from "./announce";
@@ -18,9 +19,11 @@ import { copiedSecret } from "./copied-secret";
 import { certificateSecret } from "./held-secret";
 import { identity } from "./identity";
 import { issuerSecret } from "./issuer-secret";
+import { issuerUse } from "./issuer-use";
 import { leafSecret } from "./leaf-secret";
 import { membership } from "./membership";
 import { migration } from "./migration";
+import { ownership } from "./ownership";
 import type { ProviderPorts } from "./ports";
 import { aroundChecks, forReaders, type KubeMethods } from "./read-only";
 import { rollout } from "./rollout";
@@ -40,22 +43,23 @@ export function kubernetesProviders(
     trustBundle: provider(open, forReaders(withClusterChecks(trustBundle)), command),
     certificateSecret: provider(open, forReaders(certificateSecret), command),
     issuerSecret: provider(open, forReaders(issuerSecret), command),
+    issuerUse: provider(open, issuerUse, command),
     leafSecret: provider(open, forReaders(leafSecret), command),
     copiedSecret: provider(open, forReaders(copiedSecret), command),
     migration: provider(open, forReaders(migration), command),
     rollout: provider(open, forReaders(withClusterChecks(rollout)), command),
     membership: provider(open, forReaders(membership), command),
+    ownership: provider(open, ownership, command),
     authentication: provider(open, forReaders(authentication), command),
     clientFiles: provider(open, forReaders(clientFiles), command),
   };
 }
 
-/** Applies `commonMetadata` to written objects. A LeafSecret has no spec, so it passes that and the cluster's name. */
+/** Adds metadata to written objects. A LeafSecret has no spec, so it passes `commonMetadata` and the cluster's name. */
 function withLabelling(ports: ProviderPorts, inputs: CommonInputs, session: Session): ProviderPorts {
   const labelling = (inputs.spec ?? { name: inputs.cluster, commonMetadata: inputs.commonMetadata }) as Labelling;
-  if (!labelling.commonMetadata && !session.recorded) return ports;
   const view = ports.view && { view: () => withLabelling(ports.view!(), inputs, session) };
-  return { ...ports, ...view, kube: labellingPort(ports.kube, labelling, session.recorded) };
+  return { ...ports, ...view, kube: labellingPort(unprunedPort(ports.kube), labelling, session.recorded) };
 }
 
 /**

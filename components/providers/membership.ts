@@ -20,12 +20,15 @@ import type { NearOutages } from "../state/outputs";
 import { configProtectsMigration, holder } from "./access";
 import type { CommonInputs } from "./base";
 import { deleteMarks, mark, readMarks } from "./migration-marks";
+import { assertStillOwner } from "./ownership";
 import type { ProviderPorts } from "./ports";
 import type { KubeMethods } from "./read-only";
 import type { Session } from "./session";
 
 interface MembershipInputs extends CommonInputs {
   spec: EtcdSpec;
+  /** The stack that owns the cluster, from Identity. It reaches the state with the next verification. */
+  owner?: string;
   /** When the last rollout ended. The cluster is verified after every rollout. */
   rolloutCompletedAt: string;
   /** Set by `check`: how the cluster has drifted from an unchanged spec. */
@@ -81,10 +84,12 @@ export const membership: KubeMethods<MembershipInputs> = {
   },
 
   /**
-   * Takes the members out of an unfinished migration. Pulumi deletes this resource before the workload, even if the
-   * state has no Migration resource.
+   * Stops the destroy of a cluster that another stack has adopted, and takes the members out of an unfinished migration.
+   * Pulumi deletes this resource before the workload, even if the state has no Migration resource.
    */
-  async delete(ports, { spec, instance }) {
+  async delete(ports, outputs) {
+    const { spec, instance } = outputs;
+    await assertStillOwner(ports, spec, outputs);
     if (!(await isMigrating(ports, spec))) return;
     const marks = await readMarks(ports, spec);
     if (marks?.membership !== undefined && marks.membership !== instance) return;

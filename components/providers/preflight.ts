@@ -11,6 +11,8 @@ import type { Command } from "./session";
 export interface Preflight {
   /** Whether a preview replaces the Namespace resource that the `namespace` argument comes from. */
   replacesNamespace?: boolean;
+  /** The URNs of Namespaces that Pulumi might delete with the component in them. `check` removes it from the inputs. */
+  unprovenNamespaces?: string[];
   /** The explicit provider. `check` sets the fields below. */
   via?: ProviderRef;
   route?: Route;

@@ -39,6 +39,8 @@ export interface IdentityArgs {
   createNamespace?: boolean;
   /** See `replacesNamespace`. */
   replacesNamespace?: pulumi.Input<boolean | undefined>;
+  /** See `unprovenNamespaces`. */
+  unprovenNamespaces?: Promise<string[]>;
   defaultVersion?: pulumi.Input<string | undefined>;
   backupSize?: pulumi.Input<string | undefined>;
   adopt?: string | undefined;
@@ -220,6 +222,7 @@ export class Migration extends EtcdDynamicResource {
 
 export interface MembershipArgs {
   spec: pulumi.Input<EtcdSpec>;
+  owner: pulumi.Input<string>;
   rolloutCompletedAt: pulumi.Input<string>;
   copied?: pulumi.Input<string[] | undefined>;
 }
@@ -296,6 +299,8 @@ export interface IssuerSecretArgs extends CertificateSecretArgs {
   former?: pulumi.Input<FormerRoute | undefined>;
   /** See `replacesNamespace`. */
   replacesNamespace?: pulumi.Input<boolean | undefined>;
+  /** See `unprovenNamespaces`. */
+  unprovenNamespaces?: Promise<string[]>;
   path: string;
   stack?: string | undefined;
   awaits?: boolean | undefined;

@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { EtcdSpec } from "../../config";
-import { type KubeObject, objectKey, PATCH_FIELD_MANAGER } from "../../manifests";
+import { type KubeObject, neverPruned, objectKey, PATCH_FIELD_MANAGER } from "../../manifests";
 import type { ClusterArgs, Guard } from "../arguments/cluster-args";
 import { afterOrigins } from "../arguments/origins";
 import type { ExistingObject, ExistingObjects } from "../providers";
@@ -47,7 +47,8 @@ export function declareObject(
   const aliases = [...previous, ...renamed];
   const guarded: Guard | undefined =
     guard && ((object, spec) => guard(object, spec, pulumi.createUrn(name, typeOf(outline), opts.parent)));
-  return kubernetesResource(name, cluster.object(render, guarded), { ...opts, aliases }, outline);
+  const object = cluster.object((spec) => neverPruned(render(spec)), guarded);
+  return kubernetesResource(name, object, { ...opts, aliases }, outline);
 }
 
 /** Declares a Kubernetes object as a Pulumi resource of its kind. `outline`: the same object with a plain name. */

@@ -8,6 +8,8 @@ export type ProviderName =
   | "authentication"
   | "certificateSecret"
   | "issuerSecret"
+  | "issuerUse"
+  | "ownership"
   | "leafSecret"
   | "copiedSecret"
   | "clientFiles"

@@ -1,11 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { originsOf } from "../arguments/detached";
 import { isDeferred } from "../arguments/inputs";
+import { NAMESPACE } from "./declared-namespaces";
 import { dependingOn } from "./depending-on";
 import { ifPresent, knownOf } from "./known";
 import { stateIfReadable } from "./own-state";
-
-const NAMESPACE = "kubernetes:core/v1:Namespace";
 
 /**
  * The `replacesNamespace` input of a component's first resource; undefined unless the `namespace` argument comes from a
@@ -22,7 +21,7 @@ export function replacesNamespace(namespace: unknown): pulumi.Output<boolean | u
 }
 
 /** Matches by URN, because the resources of a component in another language have no class. */
-async function namespacesOf(value: unknown): Promise<pulumi.CustomResource[]> {
+export async function namespacesOf(value: unknown): Promise<pulumi.CustomResource[]> {
   const origins = await originsOf(value);
   const urns = await Promise.all(origins.map(({ urn }) => ifPresent(urn)));
   return origins.filter((_, index) => urns[index]?.includes(`${NAMESPACE}::`)) as pulumi.CustomResource[];

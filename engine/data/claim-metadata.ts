@@ -1,4 +1,5 @@
 import { mergedMetadata } from "../../config";
+import { againstPruning, withoutPruning } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { claimName, readClaim } from "./claim";
 
@@ -19,7 +20,7 @@ export async function writeClaimMetadata(
     name: claimName(spec, ordinal),
     namespace: spec.namespace,
     ...(labels && { labels }),
-    annotations: { ...annotations, ...marks },
+    annotations: { ...withoutPruning(annotations), ...marks },
   };
   await ports.kube.apply(
     { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata },
@@ -27,22 +28,22 @@ export async function writeClaimMetadata(
   );
 }
 
-/** The members' PVCs that lack labels or annotations from the config, one line each. */
+/** The labels and annotations that the members' PVCs lack, as lines. */
 export async function claimDrift(cluster: KubeCluster): Promise<string[]> {
   const { spec } = cluster;
-  if (!spec.claims) return [];
-  const { labels, annotations } = spec.claims;
-  const lines: string[] = [];
-  for (let ordinal = 0; ordinal < spec.replicas; ordinal++) {
-    const claim = await readClaim(cluster, ordinal);
-    if (!claim) continue;
-    const lacks = [
-      ...lacking("label", labels, claim.metadata.labels),
-      ...lacking("annotation", annotations, claim.metadata.annotations),
-    ];
-    if (lacks.length > 0) lines.push(`PersistentVolumeClaim ${claim.metadata.name} lacks ${lacks.join(", ")}`);
-  }
-  return lines;
+  const read = await Promise.all(Array.from({ length: spec.replicas }, (_, ordinal) => readClaim(cluster, ordinal)));
+  const claims = read.flatMap((claim) => claim?.metadata ?? []);
+  const { labels, annotations = {} } = spec.claims ?? {};
+  const written = withoutPruning(annotations);
+  const wanted = Object.fromEntries(Object.keys(annotations).map((name) => [name, written[name]!]));
+  const lines = claims.flatMap((claim) => {
+    const lacks = [...lacking("label", labels, claim.labels), ...lacking("annotation", wanted, claim.annotations)];
+    return lacks.length > 0 ? [`PersistentVolumeClaim ${claim.name} lacks ${lacks.join(", ")}`] : [];
+  });
+  const exposed = claims.filter((claim) => Object.keys(againstPruning(claim.annotations)).length > 0);
+  if (exposed.length === 0) return lines;
+  const names = exposed.map(({ name }) => name).join(", ");
+  return [...lines, `the update annotates PersistentVolumeClaim ${names}, so that Argo CD cannot prune the data`];
 }
 
 function lacking(what: string, wanted: Record<string, string> = {}, live: Record<string, string> = {}): string[] {

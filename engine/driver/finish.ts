@@ -6,7 +6,7 @@ import { closeBootstrap, guardBootstrap, markVolumes, removeBackupAccount } from
 import { LEFT_ALARMS } from "../hosts";
 import { reconcilePeerServices } from "../operations/peers";
 import type { Ports } from "../ports";
-import { type MembershipFacts, verifyFirstStart, verifyMembership } from "../update";
+import { keepFromPruning, type MembershipFacts, verifyFirstStart, verifyMembership } from "../update";
 import { dueOf, readLifetimes } from "./expiry";
 import { type DriverFacts, textsOf } from "./notice";
 import { type DriverPorts, viewOf } from "./ports";
@@ -80,6 +80,7 @@ async function settle(
   const needed = hasPipeline ? [] : supportingObjectsOf(cluster.spec);
   const deleted = early(cluster.retry("the Services to be read", () => deletedObjects(cluster.ports, needed)));
   await closeBootstrap(cluster);
+  await cluster.retry("the objects to be annotated", () => keepFromPruning(cluster, hasPipeline === true));
   await markVolumes(cluster);
   if (!hasPipeline) await removeBackupAccount(cluster);
   const missing = await deleted;

@@ -6,6 +6,7 @@ export { assertSamePlace, carryOutHosts, type EarlierHosts, previewHosts } from 
 export { type ComingUpdate, warnOfKnownBugs } from "./known-bugs";
 export { type Labelling, labellingPort } from "./labelling-port";
 export { overriding } from "./overriding";
+export { keepFromPruning, unprunedPort } from "./pruning";
 export { readAhead } from "./read-ahead";
 export { previewReadOnly, readOnlyPorts } from "./read-only";
 export { noteWaitingClients, restartWaitingClients, withWaitingClients } from "./rebuild/clients";

@@ -1,21 +1,10 @@
-import {
-  bootstrapName,
-  bundleCopyName,
-  type EtcdSpec,
-  heldSecretName,
-  keyName,
-  ledgerName,
-  METADATA_FIELDS,
-  mergedMetadata,
-  migrationMarksName,
-  ownCertificates,
-  trustBundleName,
-} from "../../config";
+import { type EtcdSpec, keyName, METADATA_FIELDS, mergedMetadata } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { Running } from "../action";
 import { isOnKubernetes, type KubeCluster, MADE_FOR } from "../cluster";
 import { claimNames, isForeign } from "../data";
 import type { MetadataPatch } from "../ports";
+import { keptObjects } from "./kept-objects";
 import { specificMetadata } from "./labelling-port";
 
 /**
@@ -30,7 +19,7 @@ export async function relabelKeptObjects({ cluster, previous }: Running): Promis
     if (patch) await cluster.ports.kube.patchMetadata(object, patch);
   };
   await cluster.retry(`${keyName("commonMetadata")} to be written`, async () => {
-    await Promise.all((await keptObjects(cluster, previous)).map(relabel));
+    await Promise.all((await ownObjects(cluster, previous)).map(relabel));
     const lease = await cluster.platform.lock.read(spec);
     const patch = lease && patchFor(lease, spec, previous);
     // The deployer has permission to update a Lease, but not necessarily to patch one.
@@ -38,30 +27,17 @@ export async function relabelKeptObjects({ cluster, previous }: Running): Promis
   });
 }
 
-async function keptObjects(cluster: KubeCluster, previous: EtcdSpec | undefined): Promise<KubeObject[]> {
+async function ownObjects(cluster: KubeCluster, previous: EtcdSpec | undefined): Promise<KubeObject[]> {
   const { spec } = cluster;
-  const read = async (kind: string, names: string[]): Promise<KubeObject[]> =>
-    (await Promise.all(names.map((name) => cluster.get("v1", kind, name)))).filter((each) => each !== undefined);
-  const maps = [
-    bootstrapName,
-    ledgerName,
-    ...(spec.tls ? [trustBundleName, bundleCopyName] : []),
-    ...(spec.migrate ? [migrationMarksName] : []),
-  ];
-  const leaves = ownCertificates(spec.tls).map(({ secretName }) => secretName);
-  const [configMaps, secrets, claims] = await Promise.all([
-    read(
-      "ConfigMap",
-      maps.map((nameOf) => nameOf(spec)),
-    ),
-    read("Secret", spec.tls ? [...leaves, heldSecretName(spec)] : []),
-    read("PersistentVolumeClaim", claimNames({ ...spec, replicas: Math.max(spec.replicas, previous?.replicas ?? 0) })),
+  const names = claimNames({ ...spec, replicas: Math.max(spec.replicas, previous?.replicas ?? 0) });
+  const [kept, claims] = await Promise.all([
+    keptObjects(cluster),
+    Promise.all(names.map((name) => cluster.get("v1", "PersistentVolumeClaim", name))),
   ]);
   return [
-    ...configMaps,
     // cert-manager keeps the other Secrets up to date through `secretTemplate`.
-    ...secrets.filter(({ metadata }) => metadata.annotations?.[MADE_FOR] !== undefined),
-    ...claims.filter((claim) => !isForeign(claim, spec)),
+    ...kept.filter(({ kind, metadata }) => kind !== "Secret" || metadata.annotations?.[MADE_FOR] !== undefined),
+    ...claims.filter((claim) => claim !== undefined).filter((claim) => !isForeign(claim, spec)),
   ];
 }
 

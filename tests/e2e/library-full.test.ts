@@ -148,5 +148,22 @@ describeOnCluster("two clusters with the same name, created by an ES module thro
     UPDATE_MS,
   );
 
+  step(
+    "outlast a destroy of the first stack, whose error says how to forget them",
+    async () => {
+      const before = await podsOfBoth();
+      const { code, stdout } = await project.try("destroy", "--yes", "--skip-preview", "--continue-on-error");
+      expect(code).not.toBe(0);
+      const advised = [...stdout.matchAll(/`pulumi (state delete [^']+) '([^']+)'`/g)];
+      const commands = new Map(advised.map(([, command, urn]) => [urn, command.split(" ")]));
+      expect(commands.size).toBe(2);
+      for (const [urn, command] of commands) await project.pulumi(...command, urn);
+      await project.pulumi("destroy", "--yes", "--skip-preview");
+      expect(await podsOfBoth()).toEqual(before);
+      await other.pulumi("preview", "--refresh");
+    },
+    UPDATE_MS,
+  );
+
   step("are destroyed", () => other.pulumi("destroy", "--yes", "--skip-preview").then(() => undefined), UPDATE_MS);
 });

@@ -139,12 +139,13 @@ describeOnCluster("components whose arguments are Outputs of other resources", (
   );
 
   step(
-    "refuse the replacement of their Namespace",
+    "refuse the replacement of their Namespace, and one that Pulumi could delete",
     async () => {
       const replace = ["--replace", "**:Namespace::home"];
       const says = "comes from a Namespace that this update would replace";
       await expectRefused({}, [...UP, ...replace], says);
       await expectRefused({ CREATES_FIRST: "1" }, ["preview", ...replace], says);
+      await expectRefused({ DELETABLE: "1" }, ["preview"], "with the option { retainOnDelete: true }");
     },
     STEP_MS,
   );

@@ -11,7 +11,7 @@ import * as tls from "@pulumi/tls";
 import { EtcdCluster, EtcdIssuer } from "pulumi-etcd";
 
 const env = process.env;
-const home = new k8s.core.v1.Namespace("home", { metadata: { name: "${name}" } }, { deleteBeforeReplace: !env.CREATES_FIRST });
+const home = new k8s.core.v1.Namespace("home", { metadata: { name: "${name}" } }, { deleteBeforeReplace: !env.CREATES_FIRST, retainOnDelete: !env.DELETABLE });
 const opts = { dependsOn: [home], protect: env.PROTECT === "option" };
 const common = {
   replicas: 1,

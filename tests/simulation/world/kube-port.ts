@@ -315,6 +315,7 @@ export class SimulatedKube implements KubePort {
   async patchMetadata({ kind, metadata: { name } }: KubeObject, patch: MetadataPatch) {
     const { configMaps, certManager } = this.world;
     const [map, secret] = [configMaps.get(name), certManager.secrets.get(name)];
+    if (kind === "PersistentVolumeClaim") this.world.volumes.patchMarks(name, patch.annotations);
     if (kind === "ConfigMap" && map) configMaps.set(name, patchedMetadata(map, patch));
     if (kind === "Secret" && secret)
       certManager.secrets.set(name, { ...secret, object: patchedMetadata(secret.object, patch) });

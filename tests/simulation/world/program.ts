@@ -190,6 +190,7 @@ async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, sta
   }
   await run.declare("membership", {
     spec,
+    owner,
     rolloutCompletedAt: completedAt,
     copied: state.copiedFiles && [state.copiedFiles],
   });

@@ -256,6 +256,12 @@ export class Volumes {
     volume.marks = annotations;
   }
 
+  patchMarks(name: string, annotations: Record<string, string | null> = {}): void {
+    const volume = this.volumes.get(this.ordinalOf(name));
+    const entries = Object.entries({ ...volume?.marks, ...annotations }).filter(([, value]) => value !== null);
+    if (volume) volume.marks = Object.fromEntries(entries);
+  }
+
   /** The storage system takes some time. */
   resize({ metadata: { name }, spec }: KubeObject): void {
     const volume = this.volumes.get(this.ordinalOf(name));
@@ -297,6 +303,7 @@ export class Volumes {
     const marked: Record<string, string> = members.every(({ clientUrls }) => clientUrls.length > 0)
       ? { [PEER_SCHEME]: "https" }
       : {};
+    const ofOthers = Object.entries(volume.marks).filter(([key]) => !key.startsWith("pulumi-etcd/"));
     const deleted = volume.deleted && { deletionTimestamp: "2030-01-01T00:00:00Z" };
     const finalizers = [...volume.finalizers, ...(this.isUsed(ordinal) ? ["kubernetes.io/pvc-protection"] : [])];
     const { origin } = volume;
@@ -307,7 +314,7 @@ export class Volumes {
       name,
       uid: volume.uid,
       labels: origin in labels ? labels[origin] : (volume.labels ?? own),
-      annotations: isMember ? marked : volume.marks,
+      annotations: isMember ? { ...Object.fromEntries(ofOthers), ...marked } : volume.marks,
       finalizers,
       ...deleted,
       ...born,

@@ -70,9 +70,11 @@ test("a ClusterIssuer below another issuer has no root of its own, and clusters 
   });
   expect(Object.keys(all).filter((title) => all[title].parent === "EtcdIssuer shop")).toEqual([
     "IssuerSecret shop-2",
+    "IssuerUse shop-2",
     "Certificate shop-2",
     "ClusterIssuer shop-2",
   ]);
+  expect(all["IssuerUse shop-2"].after).toEqual(expect.arrayContaining(["Certificate shop-2", "ClusterIssuer shop-2"]));
   expect(all["Certificate shop-2"].inputs.spec.issuerRef.name).toBe("company");
   expect(all["ClusterIssuer shop-2"].inputs.metadata.namespace).toBeUndefined();
   expect(all["Certificate db-peer"].inputs.spec.issuerRef).toMatchObject({ kind: "ClusterIssuer", name: "shop-ca-2" });

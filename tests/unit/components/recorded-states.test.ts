@@ -126,6 +126,20 @@ function taken({ type, inputs = {} }: RecordedResource, state: RecordedState): P
   return copy;
 }
 
+/** Every object now has annotations for Argo CD, and so has the key of a CA. They are in no pod template. */
+function unpruned({ metadata, spec, ...object }): Properties {
+  const annotated = (fields) => ({
+    ...fields,
+    annotations: {
+      ...fields.annotations,
+      "argocd.argoproj.io/compare-options": "IgnoreExtraneous",
+      "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
+    },
+  });
+  const ofKey = spec?.isCA && { secretTemplate: annotated(spec.secretTemplate) };
+  return { ...object, metadata: annotated(metadata), spec: spec && { ...spec, ...ofKey } };
+}
+
 test("there are recorded states for every source of certificates", () => {
   const recorded = recordedStates().map(([path]) => path);
   expect(recorded).toEqual(
@@ -177,7 +191,8 @@ describe.each(recordedStates())("%s", (_, state) => {
 
   test.each(named(others(state)))("%s is declared with the same inputs", (_, resource) => {
     const { inputs, replacementTrigger, protect } = successor(resource);
-    expect(declarable(inputs)).toEqual(taken({ ...resource, inputs: declarable(resource.inputs) }, state));
+    const before = taken({ ...resource, inputs: declarable(resource.inputs) }, state);
+    expect(declarable(inputs)).toEqual(resource.type.startsWith("kubernetes:") ? unpruned(before) : before);
     expect(replacementTrigger).toEqual(resource.replacementTrigger);
     // The headless Service now shares the protection of the workload.
     const model = resource.id.endsWith("-pods")

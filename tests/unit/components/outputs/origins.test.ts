@@ -72,7 +72,7 @@ test.each([
 
 test("Pulumi asks each component before it deletes the Namespace, also one that has it from another", async () => {
   const all = await declare(() => {
-    const { metadata } = new k8s.core.v1.Namespace("origin", { metadata: { name: "shop" } });
+    const { metadata } = new k8s.core.v1.Namespace("origin", { metadata: { name: "shop" } }, { retainOnDelete: true });
     new EtcdIssuer("ca", { namespace: new EtcdCluster("db", { namespace: metadata.name }).namespace });
   });
   expect(all.flatMap(({ bound }) => bound)).toEqual(["__replacesNamespace", "__replacesNamespace"]);

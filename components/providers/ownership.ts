@@ -1,0 +1,42 @@
+import { CodedError, type EtcdSpec } from "../../config";
+import { isOurs } from "../../engine";
+import { fullName, OWNER } from "../../manifests";
+import type { CommonInputs, Methods } from "./base";
+import type { ProviderPorts } from "./ports";
+
+type Place = Pick<EtcdSpec, "name" | "namespace" | "workload">;
+
+interface Owned extends CommonInputs {
+  /** The owner annotation that this stack writes. Absent in the state of Membership from 0.7.0 and earlier. */
+  owner?: string;
+}
+
+/**
+ * Throws if the cluster belongs to somebody else. Pulumi's Kubernetes provider deletes objects by name, so the only way
+ * to leave them alone is to fail the deletion of a resource that depends on them.
+ */
+export async function assertStillOwner(
+  ports: ProviderPorts,
+  place: Place,
+  { owner, resourceUrn }: Owned,
+): Promise<void> {
+  const workload = await ports.kube.workload(place as EtcdSpec);
+  if (!workload) return;
+  const live = workload.annotations[OWNER];
+  const [, stack, project] = /^urn:pulumi:(.*?)::(.*?)::/.exec(resourceUrn) ?? [];
+  if (live && (owner ? isOurs(live, { owner }) : live.split(" ")[0]!.endsWith(`/${project}/${stack}`))) return;
+  const component = resourceUrn.replace(/\$pulumi-nodejs:dynamic\/etcd:\w+::/, "::");
+  const renamed = owner ? "" : " If you have only renamed this stack, run pulumi up first.";
+  throw new CodedError(
+    "ETCD_NAME_IN_USE",
+    `${fullName(workload.object)} now belongs to ${live ?? "somebody else"}, so this stack does not delete the cluster.${renamed} To take it out of this stack, run \`pulumi state delete --yes --force --target-dependents '${component}'\`. Resources that depend on it leave the state, too, and keep running`,
+  );
+}
+
+/** Guards the objects that Pulumi deletes before Membership, which guards all others. */
+export const ownership: Methods<Owned & { place: Place }, ProviderPorts> = {
+  id: ({ place }) => `${place.namespace}/${place.name}`,
+  check: async () => ({}),
+  diff: (olds, news) => olds.owner !== news.owner || JSON.stringify(olds.place) !== JSON.stringify(news.place),
+  delete: (ports, outputs) => assertStillOwner(ports, outputs.place, outputs),
+};

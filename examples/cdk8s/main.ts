@@ -7,7 +7,6 @@ const chart = new Chart(app, "orders");
 const etcd = new EtcdCluster(chart, "etcd", {
   // Commit this file. Changed props reach the cluster when you run pulumi-etcd-update.
   lock: "etcd.lock.json",
-  defaults: 2,
   namespace: "orders",
   version: "3.7.5",
   replicas: 3,

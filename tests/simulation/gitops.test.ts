@@ -276,6 +276,32 @@ describe("a cluster of a released app", () => {
     expect(restarts(story)).toBe(0);
   });
 
+  test("keeps its version of etcd, although the config names none", async () => {
+    const story = GitOpsStory.released({});
+    await story.update({ version: undefined }, { writesLock: true });
+    expect([readLock(story.lock).spec.version, restarts(story)]).toEqual(["3.7.3", 0]);
+    expect(await story.update({ version: undefined })).toBe(false);
+  });
+
+  test.each([
+    ["without TLS", {}, "1h"],
+    ["with tls.issuer", own(1), 0],
+    ["with tls.issuerRef", A, "8h"],
+  ])(
+    "%s and with the first defaults moves when a retention is set, and rotates its CA",
+    async (_, config, retention) => {
+      const story = GitOpsStory.released(config, { hadFirstDefaults: true });
+      expect(await refusal(story.update(config, { writesLock: true }))).toContain(
+        "autoCompaction.retention: is not set",
+      );
+      expect(restarts(story)).toBe(0);
+      const settings = { autoCompaction: { retention } };
+      await story.finish({ ...config, settings }, undefined, { writesLock: true });
+      expect(restarts(story)).toBe(3);
+      await story.finish({ ...own(2), settings });
+    },
+  );
+
   test("is not locked to another config than it runs", async () => {
     const story = GitOpsStory.released({});
     await expect(story.update(A, { writesLock: true })).rejects.toThrow("was not rendered from this config");

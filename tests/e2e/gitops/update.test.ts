@@ -1,6 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { toYaml } from "../../../commands/synth/yaml";
+import { earlierRenderings } from "../../../commands/update/earlier-configs";
+import { isBootstrap } from "../../../construct/lock";
+import { firstObjects } from "../../../construct/objects";
+import { finalStage, openBootstrap } from "../../../manifests";
 import { describeOnCluster, eventually, onScenario } from "../harness";
 import { expectNoFailures } from "../harness/cases/clients";
 import { environment } from "../harness/cluster/environment";
@@ -15,8 +20,6 @@ import { ArgoCd } from "./argocd";
 
 const STEP_MS = 20 * 60_000;
 const ROOT = { name: "root", password: "7d1b9e3c5a8f2c4e6b0d7a9f" };
-/** What the guide recommends if Argo CD tracks by label. */
-const NOT_PRUNED = { "argocd.argoproj.io/sync-options": "Prune=false,Delete=false" };
 
 let project: Cdk8sProject;
 
@@ -132,9 +135,6 @@ function describeLife(pipeline: "argocd" | "kubectl") {
   /** Argo CD claims the members' PVCs once their StatefulSet is gone, so it takes a second sync to prune them. */
   async function removeFromRepository() {
     const { kube, namespace, members } = current();
-    project.setProps({ ...base(), ...tls(2), storage: { size: "1Gi", annotations: NOT_PRUNED } });
-    await project.update(flags());
-    await argo.awaitSyncedAndHealthy();
     const commitOnly = (value: string) => {
       const left = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "later", namespace }, data: { value } };
       writeFileSync(join(project.folder, "dist/shop.k8s.yaml"), JSON.stringify(left));
@@ -154,7 +154,7 @@ function describeLife(pipeline: "argocd" | "kubectl") {
   if (pipeline === "argocd") {
     change("adds TLS", "http", "https", () => tls(1), 6, applyAndKill);
     change("rotates the CA", "https", "https", () => tls(2), 6);
-    step("keeps annotated volumes when the cluster is removed from the repository", removeFromRepository, STEP_MS);
+    step("keeps the volumes when the cluster is removed from the repository", removeFromRepository, STEP_MS);
     return;
   }
 
@@ -180,20 +180,31 @@ function describeRepair() {
   const { step, current } = onScenario({ name: "too-early", replicas: 3, issuerKind: "Issuer" }, (scenario) =>
     project.begin(scenario),
   );
-  const released = () => ({ lock: undefined, namespace: current().namespace, createNamespace: false });
+  const compacting = { settings: { autoCompaction: { retention: "1h" } } };
   const tls = { tls: { issuer: {} } };
   const apply = "npx cdk8s synth && kubectl apply --server-side -f dist";
+
+  /** Applies what an earlier release rendered without a lock file, and without `defaults: 2`. */
+  async function applyUnlocked(props: object, isNew = false) {
+    const { lock, ...config } = project.setProps(props);
+    const source = { lock, config, chartNamespace: current().namespace, validate: false };
+    const first = earlierRenderings(source).find(({ hasPodDefaults }) => !hasPodDefaults);
+    const open = openBootstrap(first.spec, finalStage(first.spec).peer);
+    const objects = firstObjects(first).map((each) =>
+      isNew && isBootstrap(each, first.spec) ? { ...each, data: open } : each,
+    );
+    writeFileSync(join(project.root, "unlocked.yaml"), toYaml(objects, []));
+    await project.shell("kubectl apply --server-side -f ../unlocked.yaml");
+  }
 
   step(
     "is repaired after all pods were recreated, and then gets users",
     async () => {
       const scenario = current();
-      project.setProps({ ...released(), new: true });
-      await project.shell(apply);
+      await applyUnlocked({}, true);
       await scenario.membersUp();
       await etcdctl(scenario, "http", "put", "order", "paid");
-      project.setProps({ ...released(), ...tls });
-      expect((await project.shell(apply)).output).toContain("lock: is not set");
+      await applyUnlocked(tls);
       await kubectl(
         scenario,
         "-n",
@@ -208,7 +219,7 @@ function describeRepair() {
       await sleep(15_000);
       expect((await scenario.pods()).filter(({ ready }) => ready)).toEqual([]);
 
-      project.setProps({ ...released(), ...tls, lock: "etcd.lock.json" });
+      project.setProps({ ...compacting, ...tls });
       expect((await project.update(["--yes"], 1)).output).toContain("--write-lock");
       await project.update(["--write-lock", "--yes", "--apply", apply]);
       expect(await etcdctl(scenario, "https", "get", "order", "--print-value-only")).toBe("paid\n");
@@ -220,8 +231,7 @@ function describeRepair() {
         users: [{ name: "orders", permissions: [{ prefix: "/orders/" }] }],
       };
       project.setProps({
-        ...released(),
-        lock: "etcd.lock.json",
+        ...compacting,
         tls: { issuer: {}, clients: [{ name: "orders" }] },
         auth,
       });

@@ -23,7 +23,7 @@ import { provideSecrets } from "./given";
 import { SimulatedKube } from "./kube-port";
 import { Scenario } from "./scenario";
 
-export const BASE = { name: "db", namespace: "data", defaults: 2, version: "3.7.3", rollout: { stepTimeout: "2m" } };
+export const BASE = { name: "db", namespace: "data", version: "3.7.3", rollout: { stepTimeout: "2m" } };
 
 const folder = mkdtempSync(join(tmpdir(), "gitops-"));
 afterAll(() => rmSync(folder, { recursive: true }));

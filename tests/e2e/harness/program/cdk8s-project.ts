@@ -63,7 +63,6 @@ export class Cdk8sProject {
     const { namespace, environment } = this.scenario;
     const base = {
       lock: "etcd.lock.json",
-      defaults: 2,
       name: CLUSTER,
       clusterDomain: environment.clusterDomain,
       image: environment.image,

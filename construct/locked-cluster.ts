@@ -3,11 +3,13 @@ import {
   type ConfigProblem,
   type EtcdSpec,
   keyName,
+  newVolumeProblems,
   type ParsedConfig,
   parseSpec,
   problem,
   same,
   trustBundleName,
+  withKeptQuota,
 } from "../config";
 import { finalStage, type KubeObject, openBootstrap } from "../manifests";
 import { validateKubernetesFields } from "./kubernetes-fields";
@@ -34,18 +36,20 @@ export const SOURCES_FILE = "PULUMI_ETCD_SOURCES";
 export function wantedConfig(source: LockedSource, running: EtcdSpec | "new" | undefined): ParsedConfig {
   const parsed = sourceConfig(source, running);
   if (source.validate) validateKubernetesFields(parsed.spec);
-  const unsupported = [...unsupportedKeys(parsed.spec)];
-  if (unsupported.length > 0) throw new ConfigError(unsupported);
+  const problems = [...unsupportedKeys(parsed.spec), ...(running === "new" ? newVolumeProblems(parsed.spec) : [])];
+  if (problems.length > 0) throw new ConfigError(problems);
   return parsed;
 }
 
-/** Parses the config. If it names no version, the `running` spec's version is kept. Throws `ConfigError`. */
+/** Parses the config. A cluster that is not new keeps its default version and quota. Throws `ConfigError`. */
 export function sourceConfig(source: LockedSource, running: EtcdSpec | "new" | undefined): ParsedConfig {
   const { config, chartNamespace: namespace } = source;
   // Creating the chart's namespace is up to the app.
   const inherits = config.namespace === undefined && namespace !== undefined;
   const placed = inherits ? { ...config, namespace, createNamespace: config.createNamespace ?? false } : config;
-  return parseSpec(typeof running === "object" ? withDefaultVersion(placed, running.version) : placed);
+  if (running === "new") return parseSpec(placed);
+  const parsed = parseSpec(withDefaultVersion(placed, running?.version));
+  return { ...parsed, spec: withKeptQuota(parsed.spec, running) };
 }
 
 export function withDefaultVersion(

@@ -9,9 +9,9 @@ type Config = LockedSource["config"];
  * to replace `tls.ca` or set a retention. YAML from a config without `defaults: 2` had other defaults.
  */
 export function earlierRenderings(source: LockedSource): FirstConfig[] {
-  const rendering = (config: Config, hasPodDefaults: boolean): FirstConfig[] => {
+  const rendering = (config: Config, hasPodDefaults: boolean, quota?: "new"): FirstConfig[] => {
     try {
-      const { spec } = sourceConfig({ ...source, config }, undefined);
+      const { spec } = sourceConfig({ ...source, config }, quota);
       return [{ spec, trusted: trustOf(spec, source.ca), hasPodDefaults }];
     } catch (error) {
       // No cluster was rendered from an invalid config.
@@ -22,6 +22,8 @@ export function earlierRenderings(source: LockedSource): FirstConfig[] {
   const { config } = source;
   return [config, ...(config.tls ? [withOwnCa(config)] : [])].flatMap((each) => [
     ...rendering(each, true),
+    // A new cluster whose lock file was lost has the quota that fits its volumes.
+    ...rendering(each, true, "new"),
     ...rendering(withFirstDefaults(each), false),
     ...rendering(withFirstDefaults(withoutCompaction(each)), false),
   ]);

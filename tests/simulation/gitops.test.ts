@@ -268,13 +268,28 @@ test("the first update closes the bootstrap settings, although `new` is still se
   expect(restarts(story)).toBe(0);
 });
 
+test("a new cluster keeps the quota of its small volumes when its lock file is lost, and when they grow", async () => {
+  const story = new GitOpsStory({});
+  const small = { storage: { size: "1Gi" } };
+  story.sync(renderLocked(story.source(small), true).objects);
+  story.world.timeline.advance(60_000);
+  const { quota } = readLock(story.lock).spec.settings;
+  rmSync(story.lock);
+  await story.update(small, { writesLock: true });
+  await story.finish({ storage: { size: "30Gi" } });
+  expect([readLock(story.lock).spec.settings.quota, restarts(story)]).toEqual([expect.stringMatching(quota), 0]);
+});
+
 describe("a cluster of a released app", () => {
-  test.each([[{}], [A]])("moves to a lock file without a restart: %j", async (config) => {
-    const story = GitOpsStory.released(config);
-    await story.update(config, { writesLock: true });
-    await story.expectSettled(config);
-    expect(restarts(story)).toBe(0);
-  });
+  test.each([[{}], [A], [{ storage: { size: "1Gi" } }]])(
+    "moves to a lock file without a restart: %j",
+    async (config) => {
+      const story = GitOpsStory.released(config);
+      await story.update(config, { writesLock: true });
+      await story.expectSettled(config);
+      expect(restarts(story)).toBe(0);
+    },
+  );
 
   test("keeps its version of etcd, although the config names none", async () => {
     const story = GitOpsStory.released({});

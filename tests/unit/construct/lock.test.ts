@@ -223,3 +223,10 @@ test("a lock file that cannot be written is explained", () => {
   mkdirSync(`${lock}.tmp`);
   expect(() => synthesize({ new: true })).toThrow(/^ETCD_LOCK_FILE: .* cannot be written .*#test-a-chart/);
 });
+
+test("a new cluster gets a quota that fits its volumes, and must not set a larger one", () => {
+  const storage = { size: "1Gi" };
+  expect(() => synthesize({ new: true, storage, settings: { quota: "1Gi" } })).toThrow(/^settings.quota.*does not fit/);
+  expect(JSON.stringify(synthesize({ new: true, storage }).objects)).toContain("--quota-backend-bytes=");
+  expect(synthesize({ storage }).etcd.warnings.map(({ path }) => path)).not.toContain("etcd:lock");
+});

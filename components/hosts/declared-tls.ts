@@ -53,7 +53,7 @@ export interface DeclaredTls {
   issued: OwnLeaf[];
 }
 
-interface Component {
+export interface Component {
   name: string;
   parent: pulumi.Resource;
 }
@@ -76,15 +76,15 @@ export function declareTls(
   { name, parent }: Component,
   { certificates, ca, caKey }: GivenTls,
   { withPlaceholders, resolved }: ReadArgs<ParsedHosts>,
-  previous?: Promise<unknown>,
+  after: Promise<unknown>,
 ): DeclaredTls {
   const { spec, own } = withPlaceholders;
   if (!spec.tls) return { leaves: pulumi.secret<HandedLeaves>({}), issued: [] };
   if (!own) return { leaves: asSecret(handedLeaves(name, certificates)), ca: handedCa(name, ca), issued: [] };
   const leafOf = (alias: LeafAlias): pulumi.Input<LeafSpec> =>
     mapInput(resolved, (hosts) => certificateOf(hosts.own, alias)!);
-  // Do not let a CA that `tls.pauseCAChange` rejects replace the current one.
-  const opts = { parent, dependsOn: previous?.then(() => []) };
+  // Do not let the CA of an update that is refused replace the current one.
+  const opts = { parent, dependsOn: after.then(() => []) };
   const made = own.ca && new OwnCa(name, own, own.ca, opts, leafOf);
   keepProtectedCas(name, parent, own, opts);
   const issued = made?.leaves ?? signWithGivenCa(name, own, { ca, caKey: caKey! }, opts, leafOf);

@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { certificateOf, type EtcdSpec, endpointsOf, httpEndpointsOf } from "../../config";
-import { cloudInit, installScript, smallCloudInit } from "../../manifests";
+import { certificateOf, endpointsOf, httpEndpointsOf } from "../../config";
 import type { EtcdHostsKeys } from "../arguments/hosts-args";
 import { mapInput } from "../arguments/inputs";
 import { offeredVersion } from "../arguments/kept-defaults";
@@ -18,17 +17,12 @@ import { findOwner } from "../resources/own-state";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
 import { type ClientSources, clientOf, type EtcdHostsClient } from "./clients";
-import {
-  type DeclaredTls,
-  declarePreviousCas,
-  declareTls,
-  type GivenTls,
-  type HandedLeaves,
-  serverOfOwnCa,
-} from "./declared-tls";
+import { declarePreviousCas, declareTls, type GivenTls, serverOfOwnCa } from "./declared-tls";
 import { handedPassword } from "./handed-password";
 import { findMachines, machineInputs } from "./machine-inputs";
+import { refuseRename } from "./renamed-hosts";
 import { requireHostRollout } from "./skipped-rollout";
+import { declareUserData } from "./user-data";
 
 export type { HostCertificate } from "./declared-tls";
 
@@ -64,11 +58,11 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
   /** The CA certificates that members accept after the update, PEM. Undefined without TLS. */
   readonly caBundle: TlsOutput<Given>;
   /**
-   * Shell scripts that install the members, by member name. They are secret, because with TLS they contain private
-   * keys.
+   * Shell scripts that install the members, by member name. A host's script never changes while the host is in `hosts`.
+   * They are secret, because with TLS they contain private keys.
    */
   readonly installScripts: pulumi.Output<Record<string, string>>;
-  /** cloud-init user data that installs the members, by member name. Secret, like `installScripts`. */
+  /** cloud-init user data that installs the members, by member name. Constant and secret, like `installScripts`. */
   readonly cloudInits: pulumi.Output<Record<string, string>>;
   readonly conditions: pulumi.Output<Condition[]>;
   readonly lastOperation: pulumi.Output<LastOperation>;
@@ -90,13 +84,20 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     const spec = mapInput(hosts.resolved, (resolved) => resolved.spec);
     const access = mapInput(hosts.resolved, (resolved) => resolved.access);
     const knownAs = keys.adopt ? pulumi.output(keys.adopt).apply((id) => findOwner(String(id))) : undefined;
-    const identity = new Identity(name, { stack: stackName(), knownAs }, { parent: this });
-    const { owner } = identity;
     const component = { name, parent: this };
+    // No child may be created under a new name: it would take the place of the one that an alias brings back.
+    const isItself = refuseRename(component, hosts.resolved);
+    const identity = new Identity(
+      name,
+      { stack: stackName(), knownAs },
+      { parent: this, dependsOn: isItself.then<pulumi.Resource[], never>(() => []) },
+    );
+    const { owner } = identity;
     const previous = hosts.withPlaceholders.spec.tls?.pauseCAChange
       ? declarePreviousCas(component, hosts, owner)
       : undefined;
-    const { ca, leaves, issued } = declareTls(component, args, hosts, previous);
+    const { ca, leaves, issued } = declareTls(component, args, hosts, previous ?? isItself);
+    const userData = declareUserData(component, hosts, { identity, ca, leaves, keys });
     const formerLeaves = previous && pulumi.secret(previous);
     const ownServer = hosts.withPlaceholders.own && mapInput(hosts.resolved, serverOfOwnCa);
     const { protect } = hosts.withPlaceholders.access;
@@ -133,7 +134,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
           ...(previous ? ["__formerLeaves"] : []),
           ...(rootPassword == null ? [] : ["__rootPassword"]),
         ],
-        dependsOn: keptChildren(this),
+        dependsOn: [...keptChildren(this), ...userData.resources],
         ...protection,
       },
     );
@@ -150,13 +151,8 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     clientSources.set(this, { name, leaves: issued, caBundle, rollout, endpoints, httpEndpoints });
     this.conditions = rollout.conditions;
     this.lastOperation = lastOperation(rollout);
-    const chosen = pulumi.output(mapInput(hosts.resolved, (resolved) => resolved.rollCall));
-    const rollCall = pulumi.all([chosen, identity.rollCall]).apply(([set, usual]) => set ?? usual ?? false);
-    this.installScripts = scripts(spec, ca, leaves, owner, rollCall, identity.enablesFirst);
-    // A stack without `rollCall` may come from an earlier release, and its user data must not change.
-    this.cloudInits = pulumi
-      .all([this.installScripts, rollCall])
-      .apply(([all, isNew]) => mapValues(all, isNew ? smallCloudInit : cloudInit));
+    this.installScripts = userData.installScripts;
+    this.cloudInits = userData.cloudInits;
     this.registerOutputs({
       endpoints: this.endpoints,
       members: this.members,
@@ -169,41 +165,4 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
   client(name: string): EtcdHostsClient {
     return clientOf(name, clientSources.get(this)!);
   }
-}
-
-function scripts(
-  spec: pulumi.Input<EtcdSpec>,
-  ca: DeclaredTls["ca"],
-  leaves: DeclaredTls["leaves"],
-  owner: pulumi.Output<string>,
-  rollCall: pulumi.Output<boolean>,
-  enablesFirst: Promise<boolean | undefined>,
-): pulumi.Output<Record<string, string>> {
-  type Resolved = [EtcdSpec, string | undefined, HandedLeaves, string, boolean, boolean | undefined];
-  const render = ([known, pem, material, by, calls, first]: Resolved) =>
-    Object.fromEntries(
-      // There are no certificates under Pulumi's mocks, or if `--target` skipped their creation.
-      (Object.values(material).every(({ certificate }) => certificate) ? known.hosts!.members : []).map(
-        ({ name }, ordinal) => [
-          name,
-          installScript(
-            known,
-            ordinal,
-            pem === undefined ? undefined : { ca: pem, leaves: material },
-            by,
-            calls,
-            first,
-          ),
-        ],
-      ),
-    );
-  return pulumi.secret(
-    pulumi
-      .all([pulumi.output(spec) as pulumi.Output<EtcdSpec>, pulumi.output(ca), leaves, owner, rollCall, enablesFirst])
-      .apply(render),
-  );
-}
-
-function mapValues(all: Record<string, string>, map: (value: string) => string): Record<string, string> {
-  return Object.fromEntries(Object.entries(all).map(([key, value]) => [key, map(value)]));
 }

@@ -13,7 +13,9 @@ export interface StateEntry {
   pendingReplacement?: boolean;
   protect?: boolean;
   retainOnDelete?: boolean;
+  parent?: string;
   dependencies?: string[];
+  ignoreChanges?: string[];
   /** Secrets stay encrypted. */
   outputs?: Record<string, unknown>;
 }

@@ -55,7 +55,10 @@ const PLAIN: Record<string, EtcdHostsArgs> = {
 async function declare(args: EtcdHostsArgs): Promise<Registered[]> {
   const declared = new EtcdHosts("etcd", args);
   await new Promise((resolve) => pulumi.all([declared.endpoints, declared.installScripts]).apply(resolve));
-  return registered.toSorted((a, b) => (a.type + a.name < b.type + b.name ? -1 : 1));
+  // These two have tests of their own.
+  return registered
+    .filter(({ type }) => !/:(Stash|Prerequisites)$/.test(type))
+    .toSorted((a, b) => (a.type + a.name < b.type + b.name ? -1 : 1));
 }
 
 /** A difference from the snapshot is a difference from the states of earlier releases. */
@@ -66,8 +69,8 @@ test.each(Object.entries(PLAIN))("a cluster %s has the same resources as before"
 });
 
 test.each([
-  [undefined, []],
-  [true, ["pulumi-nodejs:dynamic/etcd:HostRollout"]],
+  [false, []],
+  [undefined, ["pulumi-nodejs:dynamic/etcd:HostRollout"]],
 ])("protect: %s protects %j", async (protect, expected) => {
   const types = [];
   const note = ({ type, opts }) => void (opts.protect && types.push(type));

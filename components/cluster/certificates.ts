@@ -27,6 +27,7 @@ import {
   TrustBundle,
 } from "../resources/dynamic";
 import { type Dependency, declareObject } from "../resources/kubernetes-resource";
+import { declarePrerequisites } from "../resources/prerequisites";
 import { ResourceGroup } from "../resources/resource-group";
 import { withForceOnConflict } from "./force-on-conflict";
 import { mayWait } from "./left-out";
@@ -71,7 +72,8 @@ export function declareTls(
   keepProtectedCas(name, parent, tls, caOpts);
   const { certificate: ca, keyId: caKey } = own ?? {};
   const { spec, awaits } = cluster;
-  const needed = [...prerequisites, ...issuer.objects];
+  const before = [...prerequisites, ...issuer.objects];
+  const needed = [...before, ...declarePrerequisites(name, cluster, { parent, connection, dependsOn: before })];
   const bundle = new TrustBundle(
     name,
     { spec, owner, awaits, ca, caKey },

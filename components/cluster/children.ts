@@ -25,6 +25,7 @@ import { type ComingObject, declareObject, kubernetesResource } from "../resourc
 import { failIfOutageIsNear } from "../resources/near-outages";
 import type { ObjectParent } from "../resources/object-parent";
 import { findOwner } from "../resources/own-state";
+import { declarePrerequisites } from "../resources/prerequisites";
 import { ResourceGroup } from "../resources/resource-group";
 import { stackName } from "../resources/rollout-outputs";
 import { mountedSpec, type RolloutSpec } from "../state/rollout-spec";
@@ -101,7 +102,15 @@ export function declareChildren(
   const { bundle, certificates, ca, caKey, leaves, former } = declareTls(place, cluster, owner, prerequisites);
   // `awaits`: the program itself may create prerequisites, such as the issuer, so a preview may not find them yet.
   const { awaits, adopt } = cluster;
-  const needed = [...prerequisites, ...certificates];
+  // With TLS, that wait precedes the trust bundle.
+  const awaited = bundle
+    ? []
+    : declarePrerequisites(name, cluster, {
+        parent: component,
+        connection: place.connection,
+        dependsOn: prerequisites,
+      });
+  const needed = [...prerequisites, ...awaited, ...certificates];
   const migration = declareMigration(place, cluster, args.migrate, needed);
   const paused = former && { formerLeaf: pulumi.output(former.then(({ leaf }) => leaf)) };
   const rollout = new Rollout(

@@ -14,6 +14,7 @@ import { dependingOn } from "../resources/depending-on";
 import { HostRollout, Identity } from "../resources/dynamic";
 import { failIfOutageIsNear } from "../resources/near-outages";
 import { findOwner } from "../resources/own-state";
+import { declarePrerequisites } from "../resources/prerequisites";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
 import { type ClientSources, clientOf, type EtcdHostsClient } from "./clients";
@@ -109,6 +110,11 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
       hasCaKey: caKey != null,
       ownClientName: mapInput(hosts.resolved, ({ own }) => certificateOf(own, "client")?.commonName),
     };
+    const awaited = declarePrerequisites(
+      name,
+      { awaits: hosts.awaits, spec, access },
+      { parent: this, dependsOn: [identity] },
+    );
     const rollout = new HostRollout(
       name,
       {
@@ -134,7 +140,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
           ...(previous ? ["__formerLeaves"] : []),
           ...(rootPassword == null ? [] : ["__rootPassword"]),
         ],
-        dependsOn: [...keptChildren(this), ...userData.resources],
+        dependsOn: [...keptChildren(this), ...userData.resources, ...awaited],
         ...protection,
       },
     );

@@ -1,7 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { ConfigError, type EtcdSpec, PULUMI_TERMS, pathName, useTerms } from "../../config";
 import {
-  awaitPrerequisites,
   Cluster,
   codeOf,
   failureText,
@@ -317,18 +316,18 @@ export interface AwaitingInputs extends CommonInputs {
 }
 
 /**
- * In an update, waits for the prerequisites that the program creates. In a preview, returns a note for each missing
- * one. If the plan can be made without them, the notes go to `tell` instead and the result is empty.
+ * In a preview, returns a note for each missing prerequisite that the program may create. If the plan can be made without
+ * them, the notes go to `tell` instead and the result is empty. An update refuses, as Prerequisites has already waited.
  */
 export async function pendingPrerequisites(
   ports: Ports,
   { spec, awaits, dryRun }: AwaitingInputs,
   tell?: (notes: string[]) => void,
 ): Promise<string[]> {
-  if (!awaits) return [];
-  const cluster = new Cluster(ports, spec);
-  if (!dryRun) await awaitPrerequisites(cluster);
-  const missing = dryRun ? await missingPrerequisites(cluster) : [];
+  // The plan has better advice for a host that does not answer.
+  if (!awaits || (spec.hosts && !dryRun)) return [];
+  const missing = await missingPrerequisites(new Cluster(ports, spec));
+  if (!dryRun && missing.length > 0) throw new Refusal(missing);
   const demand = spec.hosts
     ? "The hosts must be ready when the update needs them"
     : "It must exist when the update needs it";

@@ -39,8 +39,9 @@ import { endWithEngine } from "./engine-connection";
 import { keepPeers, type PeerInputs } from "./hosts-peers";
 import { keepUser, type UserInputs } from "./hosts-user";
 import { keepVersion, type VersionInputs } from "./hosts-version";
+import { type PrerequisitesInputs, prerequisites } from "./prerequisites";
 import { EngineReport } from "./report";
-import type { Session } from "./session";
+import { Command, type Session } from "./session";
 import { awaitValidity } from "./validity";
 
 interface HostsInputs extends AwaitingInputs, VersionInputs, UserInputs, PeerInputs {
@@ -178,7 +179,9 @@ export const hostRollout: Methods<HostsInputs, Ports> = {
   delete: (ports, { spec, owner }) => destroyHosts(ports, spec, { owner }, holder),
 };
 
-export const hosts = provider(portsOf, hostRollout);
+const command = new Command();
+export const hosts = provider(portsOf, hostRollout, command);
+export const hostPrerequisites = provider(portsOf, prerequisites, command);
 
 const UNKNOWN_PASSWORD =
   "rootPassword comes from a resource that this update creates or changes: the steps are checked and planned during the update";
@@ -269,7 +272,8 @@ function withPrevious(ports: Ports, olds: Partial<HostsInputs>, news: HostsInput
 }
 
 /** The engine's ports to the hosts. Progress is reported in the resource's row. */
-function portsOf({ spec, access, resourceUrn, dryRun, rootPassword }: HostsInputs, session: Session): Ports {
+function portsOf(inputs: PrerequisitesInputs, session: Session): Ports {
+  const { spec, access, resourceUrn, dryRun, rootPassword } = inputs as HostsInputs;
   const opened = session.command.hosts;
   endWithEngine();
   // `dryRun` is only set during a check, and checks cache their reads.

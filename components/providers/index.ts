@@ -1,4 +1,4 @@
-import { hosts as hostRollout } from "./hosts";
+import { hostPrerequisites, hosts as hostRollout } from "./hosts";
 import { kubernetesProviders } from "./kubernetes";
 import { guardingMachines } from "./machines/guard";
 import { guardPorts } from "./machines/guard-ports";
@@ -7,6 +7,7 @@ import { portsFor } from "./ports";
 export type { ExistingObject, ExistingObjects, RecordedObjects } from "../../engine";
 export type { RecordedState } from "./base";
 export type { Connection } from "./connection";
+export { hostPrerequisites };
 export const hosts = guardingMachines(hostRollout, guardPorts);
 export const {
   authentication,
@@ -20,6 +21,7 @@ export const {
   membership,
   migration,
   ownership,
+  prerequisites,
   rollout,
   trustBundle,
 } = kubernetesProviders(portsFor);

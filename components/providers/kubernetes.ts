@@ -25,6 +25,7 @@ import { membership } from "./membership";
 import { migration } from "./migration";
 import { ownership } from "./ownership";
 import type { ProviderPorts } from "./ports";
+import { prerequisites } from "./prerequisites";
 import { aroundChecks, forReaders, type KubeMethods } from "./read-only";
 import { rollout } from "./rollout";
 import { Command, type Session } from "./session";
@@ -40,6 +41,12 @@ export function kubernetesProviders(
   return {
     // On hosts, Identity is only an ID in the state and needs no ports.
     identity: provider((inputs, session) => (inputs.place ? open(inputs, session) : undefined), identity, command),
+    // A read-only account cannot tell a missing Secret from one that it may not read.
+    prerequisites: provider(
+      open,
+      forReaders({ ...prerequisites, checkReadOnly: async () => ({ waits: false }) }),
+      command,
+    ),
     trustBundle: provider(open, forReaders(withClusterChecks(trustBundle)), command),
     certificateSecret: provider(open, forReaders(certificateSecret), command),
     issuerSecret: provider(open, forReaders(issuerSecret), command),

@@ -5,6 +5,8 @@ export type ProviderName =
   | "trustBundle"
   | "membership"
   | "migration"
+  | "prerequisites"
+  | "hostPrerequisites"
   | "authentication"
   | "certificateSecret"
   | "issuerSecret"

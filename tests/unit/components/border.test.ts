@@ -1,4 +1,4 @@
-import { identity, rollout, trustBundle } from "../../../components/providers";
+import { identity, prerequisites, rollout, trustBundle } from "../../../components/providers";
 import { assertSameCluster, WrongGuess } from "../../../components/providers/connection";
 import { lastRun } from "../../../components/providers/last-run";
 import { Command } from "../../../components/providers/session";
@@ -94,14 +94,28 @@ describe("a prerequisite that the program itself creates", () => {
       expect(strict.failures[0]?.reason).toContain("Issuer data/ca-a does not exist");
     }, false));
 
-  test("makes the update wait for the step timeout", () =>
+  test("makes no check of the update wait, because Pulumi could not create it meanwhile", () =>
     inWorld(async ({ world }) => {
       world.certManager.issuers.clear();
       const begun = world.now();
-      const { failures } = await rollout.check({}, inputs);
-      expect(failures[0]?.reason).toMatch(
-        /waited .* for the objects that this program creates .*: Issuer data\/ca-a does not exist/,
-      );
+      expect((await prerequisites.check({}, { ...inputs, dryRun: false })).failures).toEqual([]);
+      for (const each of [trustBundle, rollout]) {
+        const { failures } = await each.check({}, { ...inputs, dryRun: false });
+        expect(failures[0]?.reason).toContain("Issuer data/ca-a does not exist");
+      }
+      expect(world.now() - begun).toBeLessThan(1000);
+    }, false));
+
+  test("is awaited by Prerequisites, which changes only while something is missing", () =>
+    inWorld(async ({ world }) => {
+      const checked = async () => (await prerequisites.check({}, { ...inputs, dryRun: false })).inputs;
+      const present = await checked();
+      world.certManager.issuers.clear();
+      const [missing, begun] = [await checked(), world.now()];
+      expect(await prerequisites.diff("id", missing, present)).toEqual({ changes: false });
+      expect(await prerequisites.diff("id", missing, missing)).toEqual({ changes: true });
+      await prerequisites.update("id", present, missing);
+      expect(reported).toEqual([expect.stringMatching(/^waited .* creates .*: Issuer data\/ca-a does not exist/)]);
       expect(world.now() - begun).toBeGreaterThanOrEqual(spec.rollout.stepTimeoutSeconds * 1000);
     }, false));
 

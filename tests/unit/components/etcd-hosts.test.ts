@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdHosts } from "../../../components";
-import { hosts as provider } from "../../../components/providers";
+import { hostPrerequisites, hosts as provider } from "../../../components/providers";
 import { UNKNOWN } from "../../../components/providers/base";
 import { EngineReport } from "../../../components/providers/report";
 import { fromWire, toWire } from "../../../components/state/wire";
@@ -250,16 +250,13 @@ describe("the provider", () => {
       ]);
     });
 
-    test("waits in the update until the hosts are ready", async () => {
+    test("waits for them outside of any check, which then fails at once", async () => {
       const rollout = { ...starting.spec.rollout, stepTimeoutSeconds: 1 };
-      const { failures } = await provider.check({}, { ...inputs, spec: { ...starting.spec, rollout } });
-      expect(failures).toEqual([
-        {
-          property: "",
-          reason:
-            "ETCD_HOST_UNREACHABLE: waited 1 s for the hosts that this program creates: new: 127.0.0.1:1: SSH: ECONNREFUSED (see docs/hosts-recovery.md#etcd_host_unreachable)",
-        },
-      ]);
+      const waiting = await hostPrerequisites.check({}, { ...inputs, spec: { ...starting.spec, rollout } });
+      await hostPrerequisites.create(waiting.inputs);
+      expect(reported).toEqual([expect.stringMatching(/^waited 1 s for the hosts that this program creates: new: /)]);
+      const { failures } = await provider.check({}, { ...inputs, dryRun: false });
+      expect(failures).toEqual([{ property: "", reason: expect.stringMatching(/^ETCD_HOST_UNREACHABLE: new: /) }]);
     });
   });
 });

@@ -60,14 +60,14 @@ export async function update(
   if (isBehind && isPreview) return true;
   const start = isBehind ? await catchUp(ports, operator, spec, found) : found;
   const asked = { spec, owner: GITOPS, startsEmpty, earlier: start.stored ? [] : requestsOf(start.lock) };
-  const plan = await showPlan(ports, asked, start, isReadOnly);
+  const plan = await showPlan(ports, asked, start, { isReadOnly, isLastCheck: !isPreview });
   if (isPreview) return plan.hasWork || plan.outages.length > 0;
   const { outages, due } = plan.hasWork
     ? await carryOut(ports, operator, asked, start, hasOther ? undefined : plan)
     : { ...plan, due: undefined };
   if (plan.hasWork || isBehind) operator.finished?.(due);
   // A scheduled run must alert somebody.
-  if (outages.length > 0) throw new CodedError("ETCD_OUTAGE_NEAR", outages.join("\n"));
+  if (outages.length > 0) throw new CodedError(outages[0]!.code, outages.map(({ text }) => text).join("\n"));
   return plan.hasWork || isBehind;
 }
 
@@ -76,7 +76,7 @@ async function showPlan(
   ports: UpdatePorts,
   asked: AskedUpdate,
   start: Start,
-  isReadOnly: boolean,
+  mode: { isReadOnly: boolean; isLastCheck: boolean },
 ): Promise<UpdatePlan> {
   const { spec } = asked;
   const refuse = (): Promise<never> => Promise.reject(new Error("a preview must not write"));
@@ -85,7 +85,7 @@ async function showPlan(
   const report = overriding(ports.report, { warn: (line) => void warnings.push(line) });
   const lines = objectLines(spec, start.objects);
   const own = { lines, hasWork: lines.length > 0 || !same(start.lock.spec, spec) };
-  const request = { ...asked, state: start.record, isReadOnly, isFirst: start.lock.serial === 0, own };
+  const request = { ...asked, ...mode, state: start.record, isFirst: start.lock.serial === 0, own };
   return previewUpdate({ ...forEngine(viewOf(ports), spec, reading), report }, request).finally(() => {
     for (const line of warnings) ports.report.warn(line);
   });

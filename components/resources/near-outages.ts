@@ -15,7 +15,8 @@ export function failIfOutageIsNear(verified: Membership | HostRollout): void {
   verified.outages.apply(async (found) => {
     // Ignore findings that a previous update left in the state.
     if (!found || found.at < startedAt) return;
-    for (const line of found.lines) await pulumi.log.error(withCode("ETCD_OUTAGE_NEAR", line), verified);
+    for (const [index, line] of found.lines.entries())
+      await pulumi.log.error(withCode(found.codes?.[index] ?? "ETCD_OUTAGE_NEAR", line), verified);
     // An inline Automation API program shares its process, so leave the exit code alone. The logged error fails it.
     if (process.env.PULUMI_NODEJS_MONITOR) process.exitCode = ERROR_WAS_LOGGED;
   });

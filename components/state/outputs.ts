@@ -106,4 +106,6 @@ export interface NearOutages {
   /** When they were found, in milliseconds since 1970, by the clock of the machine that ran the update. */
   at: number;
   lines: string[];
+  /** The code of each line. Absent if all are `ETCD_OUTAGE_NEAR`. */
+  codes?: ("ETCD_OUTAGE_NEAR" | "ETCD_DATA_CORRUPT" | "ETCD_NO_ANSWER")[];
 }

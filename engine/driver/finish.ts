@@ -4,11 +4,13 @@ import { deletedObjects, lastBackup, supportingObjectsOf, type TrustOutputs, tru
 import { Cluster, early, isOnKubernetes, type KubeCluster } from "../cluster";
 import { closeBootstrap, guardBootstrap, markVolumes, removeBackupAccount } from "../data";
 import { LEFT_ALARMS } from "../hosts";
+import type { Compared } from "../members";
 import { reconcilePeerServices } from "../operations/peers";
 import type { Ports } from "../ports";
 import { keepFromPruning, type MembershipFacts, verifyFirstStart, verifyMembership } from "../update";
+import { awaitDifference } from "./differences";
 import { dueOf, readLifetimes } from "./expiry";
-import { type DriverFacts, textsOf } from "./notice";
+import { type DriverFacts, nearOutages, type Outage, textsOf } from "./notice";
 import { type DriverPorts, viewOf } from "./ports";
 import { checkCertificates } from "./status";
 
@@ -27,8 +29,8 @@ export interface Finish {
   dates: Dates | undefined;
   /** A sentence on when the next update is due. */
   due: string | undefined;
-  /** The driver must fail with `ETCD_OUTAGE_NEAR` and these lines, once the rest of its work is done. */
-  outages: string[];
+  /** The driver must fail with these, once the rest of its work is done. */
+  outages: Outage[];
 }
 
 /** What changes between updates: when certificates expire, and when the last snapshot was taken. */
@@ -41,13 +43,18 @@ export async function readDates(cluster: KubeCluster): Promise<Dates> {
 
 /**
  * The end of every update: verifies the cluster from outside, and looks for outages that are near. They fail only an
- * update of an unchanged config, which is how a scheduled job runs. Any other update warns.
+ * update of an unchanged config, which is how a scheduled job runs. Any other update warns. A member whose data differs
+ * fails every update.
  */
 export async function finishUpdate(cluster: Cluster<DriverPorts<Ports>>, request: FinishRequest): Promise<Finish> {
   const { ports, spec } = cluster;
   const isUnchanged = same(request.previous, spec);
-  const verified = await verify(cluster, request.previous);
+  let voters: Compared[] = [];
+  const verified = await verify(cluster, request.previous, (pods) => {
+    voters = pods;
+  });
   request.onVerified?.(verified);
+  const difference = early(awaitDifference(cluster, voters));
   const outlook = early(
     cluster.retry("the dates of certificates and snapshots", async () => {
       const viewed: Cluster = new Cluster(viewOf(ports), spec);
@@ -61,14 +68,21 @@ export async function finishUpdate(cluster: Cluster<DriverPorts<Ports>>, request
   const facts = (isOnKubernetes(cluster) && (await settle(cluster, verified, request))) || verified;
   const { near, ...found } = await outlook;
   if (!isUnchanged) for (const line of near) ports.report.warn(line);
-  return { facts, ...found, outages: isUnchanged ? near : [] };
+  return { facts, ...found, outages: [...(await difference), ...nearOutages(isUnchanged ? near : [])] };
 }
 
-async function verify(cluster: Cluster, previous: EtcdSpec | undefined): Promise<MembershipFacts> {
-  if (!isOnKubernetes(cluster)) return verifyMembership(previous ? cluster : cluster.tolerating(LEFT_ALARMS));
+async function verify(
+  cluster: Cluster,
+  previous: EtcdSpec | undefined,
+  onVoters: (pods: Compared[]) => void,
+): Promise<MembershipFacts> {
+  if (!isOnKubernetes(cluster))
+    return verifyMembership(previous ? cluster : cluster.tolerating(LEFT_ALARMS), true, onVoters);
   // Members without a bootstrap ConfigMap cannot start, so the verification would fail.
   await guardBootstrap(cluster, finalStage(cluster.spec).peer);
-  return previous ? verifyMembership(cluster, !isOnlyRotated(previous, cluster.spec)) : verifyFirstStart(cluster);
+  return previous
+    ? verifyMembership(cluster, !isOnlyRotated(previous, cluster.spec), onVoters)
+    : verifyFirstStart(cluster, onVoters);
 }
 
 /** The changes that must wait until every member has been seen running. Returns new facts if they have changed. */

@@ -13,6 +13,16 @@ export interface Notice {
   isInPlan?: true;
 }
 
+/** A finding that fails the update once all its work is done, so that a scheduled job alerts somebody. */
+export interface Outage {
+  code: "ETCD_OUTAGE_NEAR" | "ETCD_DATA_CORRUPT" | "ETCD_NO_ANSWER";
+  text: string;
+}
+
+export function nearOutages(texts: string[]): Outage[] {
+  return texts.map((text) => ({ code: "ETCD_OUTAGE_NEAR", text }));
+}
+
 export function noticesOf(level: Notice["level"], texts: (string | undefined)[]): Notice[] {
   return texts.flatMap((text) => (text === undefined ? [] : [{ level, text }]));
 }

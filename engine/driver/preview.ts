@@ -28,6 +28,7 @@ import {
 } from "../update";
 import { planAccounts } from "../users";
 import { assumedTrust, type FirstHalf, previewFirstHalf, previewSecondHalf, type SecondHalf } from "./halves";
+import { nearOutages, type Outage } from "./notice";
 import { reportPlan } from "./plan";
 import { type DriverPorts, viewOf } from "./ports";
 import { renewalsOf } from "./renewals";
@@ -37,6 +38,8 @@ import { reportStatus } from "./status";
 interface PreviewRequest extends WholeRequest {
   /** Whether the account may only read. */
   isReadOnly: boolean;
+  /** Whether the update follows, if there is anything to do. */
+  isLastCheck?: boolean;
   /** Whether the cluster was created without a plan, which would have said who can connect. */
   isFirst: boolean;
   /** Whether the driver has work of its own, and the lines that describe it. */
@@ -48,7 +51,7 @@ export interface UpdatePlan {
   second: SecondHalf;
   hasWork: boolean;
   /** As in `Finish`, if there is no work. */
-  outages: string[];
+  outages: Outage[];
 }
 
 /** Reports what Pulumi's resources would in a preview, and changes nothing. Throws if the update must not start. */
@@ -88,9 +91,9 @@ async function previewRunning(cluster: Cluster<DriverPorts>, request: PreviewReq
   const isNew = state.isRunning || !same(previous, spec) || second.request.renewed;
   const hasWork = Boolean(isNew || own.hasWork || first?.isDue || summary.steps.length > 0 || changesUsers);
   const renewals = renewalsOf({ ...state, spec: previous }, second.request, summary.steps, second.trustRevision);
-  const facts = { previous, hasPipeline: true, isPreview: true, isReadOnly };
+  const facts = { previous, hasPipeline: true, isPreview: true, isReadOnly, isLastCheck: request.isLastCheck };
   const { drift, outages } = await reportStatus(cluster, { ...facts, hasWork, renewals });
-  return { first, second, hasWork: hasWork || drift.length > 0, outages };
+  return { first, second, hasWork: hasWork || drift.length > 0, outages: nearOutages(outages) };
 }
 
 async function previewHalves(

@@ -2,6 +2,7 @@ import type { EtcdSpec } from "../../config";
 import { backupNote, issuerWarnings, type LeafTerm } from "../checks";
 import { type Cluster, isOnKubernetes } from "../cluster";
 import { type Ports, tolerate } from "../ports";
+import { findDifference } from "./differences";
 import { findDeleted, findDrift } from "./drift";
 import { dueOf, expiryNotices, type FoundTrustExpiry, horizonOf, lifetimesAfter, readLifetimes } from "./expiry";
 import { type DriverFacts, type Notice, noticesOf, textsOf } from "./notice";
@@ -16,6 +17,8 @@ export interface StatusRequest extends DriverFacts {
   renewals?: ComingRenewals | undefined;
   /** False for the check right before an update, which only decides whether one is due. */
   isPreview: boolean;
+  /** Whether the update follows this preview without a check of its own. */
+  isLastCheck?: boolean | undefined;
   /** Whether the account can neither query members nor read Secrets. */
   isReadOnly?: boolean;
 }
@@ -44,6 +47,9 @@ export async function reportStatus(
   ]);
   const isIdle = !hasWork && !isReadOnly;
   const differences = isIdle && isOnKubernetes(cluster) ? await findDrift(cluster, request) : [];
+  // Hashing delays clients, so a preview leaves it to the update. That compares at its end if it has anything to do.
+  if (isIdle && differences.length === 0 && (!isPreview || request.isLastCheck))
+    differences.push(...[(await findDifference(cluster))?.text ?? []].flat());
   // The plan already reports a missing workload.
   const isInPlan = differences.length > 0 && !(await cluster.workload());
   const notices = [

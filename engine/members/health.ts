@@ -7,6 +7,7 @@ import { causeLines } from "./causes";
 export interface Voter {
   id: string;
   pod: LivePod;
+  status?: MemberStatus;
 }
 
 export interface ClusterHealth {
@@ -151,7 +152,7 @@ async function checkVoters(
   const active = untolerated(await alarms);
   reasons.push(...active.map(raised));
   const leaderName = named.find(({ voter }) => voter.id === leader)?.pod?.name;
-  const found = { members, leaderId: leader, voters: first.map(({ pod, status }) => ({ id: status.id, pod })) };
+  const found = { members, leaderId: leader, voters: first.map(({ pod, status }) => ({ id: status.id, pod, status })) };
   return {
     isHealthy: reasons.length === 0,
     reasons,

@@ -2,6 +2,16 @@ export { awaitCaches, CACHED_MS, cachedForMs, createdAfter, pickSuccessor, waitO
 export { causeLines, remedyAmong, remedyFor } from "./causes";
 export { DialLog } from "./dial-log";
 export { awaitNames, awaitPeerResolvable } from "./dials";
+export {
+  allows,
+  copyRequest,
+  differenceProblem,
+  goodMembers,
+  type MemberChange,
+  oddMembers,
+  sourceIn,
+} from "./differences";
+export { type Compared, comparedOf, compareHashes, type Groups } from "./hashes";
 export { type ClusterHealth, NO_SPACE, readHealth, unreadyPods, type Voter } from "./health";
 export { HealthCheck, mayVote, votingHealth } from "./health-check";
 export { addLearner, letJoin, notJoined, promote } from "./joining";
@@ -10,5 +20,6 @@ export { moveLeader } from "./leadership";
 export { type Members, memberAt, readMembers } from "./read";
 export { removeMember } from "./removal";
 export { notForwarding } from "./renewals";
+export { checkSameData, compareFor, compareRecently, forgetComparisons } from "./same-data";
 export { awaitStop, scaling, stopMember, tryStop } from "./stop";
 export { type Dial, failedDials, type Registration, register } from "./url-trial";

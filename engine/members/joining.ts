@@ -3,18 +3,25 @@ import { PLAIN, peerScheme, stageOf } from "../../manifests";
 import { CALL_DEADLINE_MS, type Cluster, type KubeCluster } from "../cluster";
 import { admitMember, withAdvice } from "../data";
 import { expected, type LivePod } from "../ports";
+import type { MemberChange } from "./differences";
 import type { HealthCheck } from "./health-check";
 import { type Members, memberAt } from "./read";
+import { checkSameData, forgetComparisons } from "./same-data";
 import { tryStop } from "./stop";
 
 /**
  * Adds a new member as a learner. It will start on the workload's current template, even in the middle of a TLS change.
  * Returns the reason to wait, or undefined once the learner is added.
  */
-export async function addLearner(health: HealthCheck, ordinal: number, found: Members): Promise<string | undefined> {
+export async function addLearner(
+  health: HealthCheck,
+  ordinal: number,
+  found: Members,
+  change: MemberChange = {},
+): Promise<string | undefined> {
   const { cluster } = health;
   const { etcd } = cluster.ports;
-  const problem = await health.problem();
+  const problem = await dataProblem(health, change);
   if (problem) return problem;
   health.forget();
   // While a downgrade is enabled, etcd lets no new member join. The update enables it again if it is still needed.
@@ -45,15 +52,31 @@ export function notJoined(pod: LivePod | undefined): string {
   return `its process has not joined the cluster yet${pod?.trouble ? ` (${pod.trouble})` : ""}`;
 }
 
-/** Promotes a learner that has caught up. Returns the reason to wait, or undefined once it is a voter. */
-export async function promote(health: HealthCheck, ordinal: number, found: Members): Promise<string | undefined> {
+/**
+ * Promotes a learner that has caught up. Returns the reason to wait, or undefined once it is a voter. It may have copied
+ * the data long after it was added, so the voters are compared again.
+ */
+export async function promote(
+  health: HealthCheck,
+  ordinal: number,
+  found: Members,
+  change: MemberChange = {},
+): Promise<string | undefined> {
   const { cluster } = health;
-  const problem = (await health.problem()) ?? (await lagOf(cluster, ordinal, found));
+  const problem =
+    (await health.problem()) ?? (await lagOf(cluster, ordinal, found)) ?? (await dataProblem(health, change));
   if (problem) return problem;
   health.forget();
+  forgetComparisons(cluster);
   const { id } = memberAt(cluster, ordinal, found.members)!;
   await cluster.askAny(others(found, ordinal), (address) => cluster.ports.etcd.promote(address, id, CALL_DEADLINE_MS));
   return undefined;
+}
+
+/** A comparison can outlast the verdict of the health check. */
+async function dataProblem(health: HealthCheck, change: MemberChange): Promise<string | undefined> {
+  const groups = await checkSameData(health, change);
+  return typeof groups === "string" ? groups : health.problem();
 }
 
 function others({ pods }: Members, ordinal: number): LivePod[] {

@@ -1,6 +1,7 @@
 import { CALL_DEADLINE_MS, type Cluster, lastingProblem } from "../cluster";
 import { type LivePod, type Member, tolerate } from "../ports";
 import type { HealthCheck } from "./health-check";
+import { checkSameData } from "./same-data";
 import { keepsQuorumWithout, stopMember } from "./stop";
 
 export interface Leaving extends Pick<Member, "id" | "name" | "isLearner"> {
@@ -8,11 +9,15 @@ export interface Leaving extends Pick<Member, "id" | "name" | "isLearner"> {
   pod: LivePod | undefined;
   /** Whether the cluster's Service sends clients to it. */
   isBehindService?: boolean;
+  /** The member whose data the user has chosen to keep. */
+  source?: string | undefined;
+  /** The voters that leave later, if the health check does not query them. */
+  next?: Pick<Leaving, "name" | "pod">[];
 }
 
 /**
- * Removes a member from the cluster. A departing voter may be down, but all other voters must be healthy. Removing a
- * learner does not affect the quorum.
+ * Removes a member from the cluster. A departing voter may be down, but all other voters must be healthy. A voter
+ * that serves leaves only if it takes no good data with it. Removing a learner does not affect the quorum.
  *
  * @param pods The pods through which the call may be sent.
  * @returns The reason to wait, or undefined once the member is removed.
@@ -27,11 +32,14 @@ export async function removeMember(health: HealthCheck, member: Leaving, pods: L
   return undefined;
 }
 
-async function prepare(health: HealthCheck, { id, name, pod, isBehindService }: Leaving): Promise<string | undefined> {
+async function prepare(health: HealthCheck, member: Leaving): Promise<string | undefined> {
+  const { id, name, pod, isBehindService, source, next = [] } = member;
   const leads = `${name} has just become the leader`;
   const isServing = pod?.ready && !pod.terminating && (await answers(health.cluster, pod));
   const isStopping = pod?.stopping && isBehindService;
   if (isServing) {
+    const groups = await checkSameData(health, { member: name, source, unqueried: [member, ...next] });
+    if (typeof groups === "string") return groups;
     const verdict = await health.askWithout(name);
     if (typeof verdict === "string") return verdict;
     if (verdict.leaderId === id) return leads;

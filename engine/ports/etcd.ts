@@ -42,6 +42,8 @@ export interface MemberStatus {
   term: bigint;
   raftIndex: bigint;
   appliedIndex: bigint;
+  /** The newest revision that the member has applied. */
+  revision: bigint;
   isLearner: boolean;
   version: string;
   /** Every member reports every alarm. `member` is the ID of the affected member, or `0` if etcd cannot tell. */
@@ -80,6 +82,18 @@ export interface MemberStorage {
   defragmentations: number;
 }
 
+/** A checksum of a member's keys and their history. It covers neither leases nor users. */
+export interface DataHash {
+  hash: number;
+  /** The newest revision that it covers. */
+  revision: bigint;
+  /** The revision at which the history begins, or -1. Hashes are comparable only if both revisions are equal. */
+  compactRevision: bigint;
+}
+
+/** The hash, or why the member does not have the revision. */
+export type HashAnswer = DataHash | "future" | "compacted";
+
 /** The certificate that a client presents, and the CAs that it trusts. Absent if the scheme is `http`. */
 export interface ClientCredentials {
   caBundle: string;
@@ -107,6 +121,11 @@ export interface EtcdPort {
   /** Disarms an alarm for every member that raised it. etcd raises it again if the cause persists. */
   disarm(member: MemberAddress, alarm: string, deadlineMs: number): Promise<void>;
   storage(member: MemberAddress, deadlineMs: number): Promise<MemberStorage>;
+  /**
+   * Hashes the data up to a revision, by default the member's newest. The member reads its whole database, and applies no
+   * writes meanwhile. Requires the root role if authentication is enabled. Learners refuse it.
+   */
+  hash(member: MemberAddress, revision: bigint | undefined, deadlineMs: number): Promise<HashAnswer>;
   /**
    * Deletes the history before a revision on all members, and waits until this member has freed the space in its
    * database. Returns false if that history is already compacted.

@@ -257,6 +257,7 @@ export const PLAIN_READS = {
     "versions",
     "alarms",
     "storage",
+    "hash",
     "authentication",
     "probe",
     "identity",

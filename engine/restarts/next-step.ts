@@ -18,6 +18,8 @@ export interface RestartState {
   members: MemberState[];
   /** Name of the leader; absent if it is not known. */
   leader?: string | undefined;
+  /** The members whose data differs from the majority's. A member that falls behind gets a copy of the leader's data. */
+  odd?: string[];
   /** Whether this rolling restart has set its template. */
   templateSet: boolean;
 }
@@ -55,9 +57,14 @@ export function nextStep(state: RestartState, target: RestartTarget): NextStep |
   return next && { ...turnOf(next, state, target), when: "in turn" };
 }
 
-function turnOf(next: MemberState, { members, leader }: RestartState, target: RestartTarget): RestartAction {
-  const successor = next.name === leader ? transferee(members, next.name) : undefined;
-  if (successor) return { kind: "move-leader", member: next.name, successor: successor.name };
+function turnOf(next: MemberState, { members, leader, odd = [] }: RestartState, target: RestartTarget): RestartAction {
+  if (leader !== undefined && (next.name === leader || (next.ready && odd.includes(leader)))) {
+    const successor = transferee(
+      members.filter(({ name }) => !odd.includes(name)),
+      leader,
+    );
+    if (successor) return { kind: "move-leader", member: leader, successor: successor.name };
+  }
   // If no member is ready, no member can accept the registration.
   const canRegister = members.some(({ ready }) => ready);
   if (canRegister && !hasTargetUrl(next, target)) return { kind: "register-both", member: next.name };

@@ -1,20 +1,24 @@
 import { type FailureCode, peerUrl, type Scheme } from "../../config";
 import { type KubeObject, peerScheme } from "../../manifests";
-import { awaitTemplate, type Cluster, FatalError, type Journal, watchingMemberProgress } from "../cluster";
+import { awaitTemplate, type Cluster, early, FatalError, type Journal, watchingMemberProgress } from "../cluster";
 import { keepsVolume } from "../data";
 import {
   awaitPeerResolvable,
+  comparedOf,
+  compareRecently,
   type DialLog,
+  type Groups,
   HealthCheck,
   mayVote,
   moveLeader,
+  oddMembers,
   stopMember,
   tryStop,
   unreadyPods,
   votingHealth,
 } from "../members";
 import { displayText, type MoveLeader, type RestartAction } from "../plan";
-import type { LivePod } from "../ports";
+import { type LivePod, tolerate } from "../ports";
 import { awaitPodObjects } from "../scheduling";
 import { decide, isFullyHealthy, type RestartObservation, type Wait } from "./decide";
 import { isDown } from "./down";
@@ -43,6 +47,7 @@ export class RollingRestarter {
   /** The new template; absent until it is set. */
   private template: FollowedTemplate | undefined;
   private last: RestartAction | undefined;
+  private comparison: Promise<Groups | string | undefined> | undefined;
   /** The member that most recently handed over leadership. */
   private previousLeader: string | undefined;
   /** The uid of the last new pod to which a connection was opened early. */
@@ -88,7 +93,8 @@ export class RollingRestarter {
     const observed = await this.observe(health);
     if (observed.health.isHealthy) this.journal.leads(observed.health.leader);
     if (isFullyHealthy(observed)) this.completeRestart();
-    const decision = decide(observed, this.target, this.last);
+    const odd = await this.findOddMembers(observed);
+    const decision = decide({ ...observed, state: { ...observed.state, odd } }, this.target, this.last);
     await this.handleFailingPods(observed.pods, "wait" in decision, observed.versions);
     if ("wait" in decision) return this.explain(decision.wait, observed);
     if ("isComplete" in decision) return { done: undefined };
@@ -96,6 +102,17 @@ export class RollingRestarter {
     const connected =
       step.kind === "restart" && step.member !== observed.down && (await health.askLinksWithout(step.member));
     return typeof connected === "string" ? connected : { done: { step, observed, health } };
+  }
+
+  /**
+   * Compares the members once, while the template is being set. A difference does not stop the restarts, which may be
+   * what keeps the cluster alive. The end of the update reports it.
+   */
+  private async findOddMembers({ health: { voters } }: RestartObservation): Promise<string[] | undefined> {
+    if (voters && voters.length > 2)
+      this.comparison ??= early(compareRecently(this.cluster, comparedOf(voters)).catch(tolerate("unreached")));
+    const groups = this.template && (await this.comparison);
+    return Array.isArray(groups) ? oddMembers(groups) : undefined;
   }
 
   /**

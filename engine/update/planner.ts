@@ -16,6 +16,7 @@ import { type Cluster, type Observation, refuse } from "../cluster";
 import { DESTRUCTIVE, declineStep, NO_REQUESTS, type RequestKind, type Review, reviewRequests } from "../requests";
 import { type Findings, findingsOf } from "./findings";
 import { REQUEST_RULES } from "./order";
+import { changesMembers, checkMemberData } from "./same-data";
 
 interface Entry extends PlannedPart {
   action?: AnyAction | undefined;
@@ -69,6 +70,7 @@ export class Planner implements Planning {
     if (!appliesTo(this.cluster, action) || (action.isPlannedOnce && this.did(action))) return undefined as Out;
     const { result, ...part } = await this.plan(action, input as In);
     this.add(part, action);
+    if (part.steps?.some(changesMembers)) await this.check(checkMemberData);
     return result as Out;
   }
 

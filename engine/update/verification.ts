@@ -12,7 +12,7 @@ import {
   ordinalOf,
   readBundle,
 } from "../cluster";
-import { readHealth, withSplitAdvice } from "../members";
+import { type Compared, comparedOf, readHealth, withSplitAdvice } from "../members";
 import { explainStartTimeout, startMembers } from "../operations/create";
 import type { LivePod, LiveWorkload, MemberAddress, ProbeTarget } from "../ports";
 
@@ -33,34 +33,50 @@ export interface MembershipFacts {
   caBundle: string;
 }
 
+/** Receives the pods of the voters, once they are verified. */
+type OnVoters = (pods: Compared[]) => void;
+
 /**
  * Waits until the cluster matches the spec, seen from outside: every member answers with the intended scheme, is
  * registered under the intended URLs, and accepts no other connections. Throws `DeadlineError` with the differences.
  * See `inspectMembership` for `probeRefusals`.
  */
-export function verifyMembership(cluster: Cluster, probeRefusals = true): Promise<MembershipFacts> {
-  return awaitVerified(cluster, probeRefusals).catch(async (error) => {
+export function verifyMembership(
+  cluster: Cluster,
+  probeRefusals = true,
+  onVoters?: OnVoters,
+): Promise<MembershipFacts> {
+  return awaitVerified(cluster, probeRefusals, onVoters).catch(async (error) => {
     throw await explainFailure(cluster, await withSplitAdvice(cluster, error));
   });
 }
 
 /** Like `verifyMembership`, for a cluster that no update has verified yet. */
-export async function verifyFirstStart(cluster: KubeCluster): Promise<MembershipFacts> {
+export async function verifyFirstStart(cluster: KubeCluster, onVoters?: OnVoters): Promise<MembershipFacts> {
   await startMembers(cluster);
-  return awaitVerified(cluster, true).catch(async (error) => {
+  return awaitVerified(cluster, true, onVoters).catch(async (error) => {
     throw await explainFailure(cluster, await explainStartTimeout(cluster, error));
   });
 }
 
-async function awaitVerified(cluster: Cluster, probeRefusals: boolean): Promise<MembershipFacts> {
+async function awaitVerified(cluster: Cluster, probeRefusals: boolean, onVoters?: OnVoters): Promise<MembershipFacts> {
   const look = async () => {
     cluster.forgetCredentials();
-    const { reasons: all, facts, changed, stamped, isCorrupt } = await inspectMembership(cluster, probeRefusals);
+    const {
+      reasons: all,
+      facts,
+      voters = [],
+      changed,
+      stamped,
+      isCorrupt,
+    } = await inspectMembership(cluster, probeRefusals);
     const reasons = all.filter((reason) => reason !== stamped);
     if (isCorrupt) throw new FatalError("ETCD_DATA_CORRUPT", reasons.join("; "));
     if (changed !== undefined) throw new FatalError("ETCD_CHANGED_EXTERNALLY", changed);
     if (reasons.length === 0 && stamped) cluster.ports.report.warn?.(stamped);
-    return reasons.length === 0 && facts ? { done: facts } : reasons.join("; ");
+    if (reasons.length > 0 || !facts) return reasons.join("; ");
+    onVoters?.(voters);
+    return { done: facts };
   };
   return cluster.wait("ETCD_MEMBER_NOT_READY", "the members to be verified", look, { intervalMs: 500 });
 }
@@ -70,6 +86,7 @@ export interface Inspection {
   /** All differences between the cluster and its spec. */
   reasons: string[];
   facts?: MembershipFacts;
+  voters?: Compared[];
   /** Set if the workload was changed after the rollout, which waiting cannot fix. Repeats that entry of `reasons`. */
   changed?: string;
   /** Set if a tool such as Reloader has asked for new pods since the rollout. Repeats that entry of `reasons`. */
@@ -130,7 +147,8 @@ export async function inspectMembership(cluster: Cluster, probeRefusals = true):
     .map(({ name, id, peerUrls, clientUrls }) => ({ name, id, peerUrls, clientUrls }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const facts = describe(cluster, members, await bundle);
-  return { reasons, facts, ...(changed && { changed: outdated(changed, workload) }), ...byOthers };
+  const voters = comparedOf(verdict.voters);
+  return { reasons, facts, voters, ...(changed && { changed: outdated(changed, workload) }), ...byOthers };
 }
 
 interface Attempt {

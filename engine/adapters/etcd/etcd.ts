@@ -8,6 +8,7 @@ import {
   type ClientCredentials,
   type EtcdPort,
   Failure,
+  type HashAnswer,
   type Member,
   type MemberAddress,
   type MemberStatus,
@@ -25,6 +26,7 @@ import { Channels } from "./channels";
 import type { MemberCall } from "./client";
 import { EtcdError, isDenial } from "./error";
 import { forwardsToLeader } from "./forwarding";
+import { hashKeys } from "./hash";
 import { idIn, publicStatusIn, storageIn, versionsIn } from "./metrics";
 import { MetricsClient } from "./metrics-client";
 import { PeerHistory, roundTripsIn } from "./peers";
@@ -45,6 +47,9 @@ type Run<T> = (client: Etcd3, options: CallOptions) => Promise<T>;
 
 /** How many times a read is attempted while the connection to the cluster is failing. */
 const ATTEMPTS = 3;
+
+/** Callers repeat these reads to see what has changed. */
+const UNCACHED = ["status", "hash"];
 
 /**
  * Accesses etcd through its gRPC API. Each call goes only to the given member. A change runs once; a read is retried if
@@ -67,7 +72,7 @@ export class EtcdAdapter implements EtcdPort {
     this.#channels = new Channels(transport, this.#port);
   }
 
-  /** An adapter that shares the connections and caches reads, except `status`, which callers poll to see progress. */
+  /** An adapter that shares the connections and caches most reads. */
   remembering(memory: Memory): EtcdAdapter {
     const adapter = new EtcdAdapter(this.#transport, { clientPort: this.#port });
     [adapter.#tokens, adapter.#channels, adapter.#metrics] = [this.#tokens, this.#channels, this.#metrics];
@@ -85,6 +90,7 @@ export class EtcdAdapter implements EtcdPort {
         term: BigInt(answer.raftTerm),
         raftIndex: BigInt(answer.raftIndex),
         appliedIndex: BigInt(answer.raftAppliedIndex),
+        revision: BigInt(answer.header.revision),
         isLearner: answer.isLearner,
         version: answer.version,
         ...statusErrors(answer.errors),
@@ -167,6 +173,10 @@ export class EtcdAdapter implements EtcdPort {
       this.#page(member, "/metrics", deadlineMs).then(storageIn),
     ]);
     return { ...status, ...metrics };
+  }
+
+  hash(member: MemberAddress, revision: bigint | undefined, deadlineMs: number): Promise<HashAnswer> {
+    return this.#read(member, "hash", deadlineMs, (client, options) => hashKeys(client, revision, options));
   }
 
   compact(member: MemberAddress, revision: bigint, deadlineMs: number): Promise<boolean> {
@@ -274,7 +284,7 @@ export class EtcdAdapter implements EtcdPort {
 
   #read<T>(member: MemberAddress, name: string, deadlineMs: number, run: Run<T>): Promise<T> {
     const ask = () => this.#channels.read(member, this.#asUser(member, name, deadlineMs, run));
-    return this.#ask(name === "status" ? undefined : [name, member], ask);
+    return this.#ask(UNCACHED.includes(name) ? undefined : [name, member], ask);
   }
 
   #page(pod: PodAddress, path: string, deadlineMs: number): Promise<string> {

@@ -6,6 +6,9 @@ const DEFINITIONS = `
   message Status { string version = 2; string storageVersion = 11; DowngradeInfo downgrade = 13; }
   message DowngradeInfo { bool enabled = 1; string target = 2; }
   message DowngradeRequest { int32 action = 1; string version = 2; }
+  message HashRequest { int64 revision = 1; }
+  message HashResponse { Header header = 1; uint32 hash = 2; int64 compactRevision = 3; }
+  message Header { int64 revision = 3; }
   message LogRecord { int64 kind = 1; bytes data = 3; }
   message LogOwner { uint64 member = 1; uint64 cluster = 2; }
 `;
@@ -13,6 +16,8 @@ const DEFINITIONS = `
 interface Messages {
   Status: { version: string; storageVersion: string; downgrade: { enabled: boolean; target: string } | null };
   DowngradeRequest: { action: number; version?: string };
+  HashRequest: { revision: string };
+  HashResponse: { header: { revision: Long }; hash: number; compactRevision: Long };
   LogRecord: { kind: Long; data: Uint8Array };
   LogOwner: { member: Long; cluster: Long };
 }

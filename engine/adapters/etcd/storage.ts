@@ -7,7 +7,7 @@ export const GET: AlarmAction.Get = 0;
 const DEACTIVATE: AlarmAction.Deactivate = 2;
 
 /** etcd's error for history that is already compacted. */
-const COMPACTED = "required revision has been compacted";
+export const COMPACTED = "required revision has been compacted";
 
 export async function statusStorage(
   client: Etcd3,

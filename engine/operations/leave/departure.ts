@@ -97,6 +97,6 @@ export class Departure implements StepwiseChange<Observed, SizeStep> {
     const health = healthOfStaying(this.cluster, look, look.members);
     const { entry, pod } = look.leavingMembers.find(({ name }) => name === step.member)!;
     if (step.kind === "move-leader") return moveLeader(health, step, this.journal, pod);
-    return removeMember(health, { ...entry, pod }, look.pods);
+    return removeMember(health, { ...entry, pod, next: look.leavingMembers }, look.pods);
   }
 }

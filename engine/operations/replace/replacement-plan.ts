@@ -14,7 +14,7 @@ import {
   writeReplacement,
 } from "../../cluster";
 import { claimName, hasLostData, isUnwanted, nextStorage, readClaim } from "../../data";
-import { createdAfter, memberAt } from "../../members";
+import { createdAfter, memberAt, sourceIn } from "../../members";
 import type { PlanStep, ReplacementStep } from "../../plan";
 import type { LivePod } from "../../ports";
 import { type Case, changeLedger, withCalledOff } from "../../requests";
@@ -42,14 +42,16 @@ export async function dueReplacements(
 
 /** The StorageClass may have changed since a replacement began, or stopped working. */
 async function resumed(observation: Observation, spec: EtcdSpec, begun: Replacement): Promise<Replacement> {
+  const isNewValue = begun.token !== readReplacement(observation.workload!).replacing?.token;
+  // The new member may already have the data of another source.
+  if (isNewValue && sourceIn(begun.token) !== undefined) return replacementOf(observation, spec, begun.token);
   if (!hasKubernetes(observation)) return begun;
   const fresh = await replacementOf(observation, spec, begun.token);
   const { formerId, storage, proof } = fresh;
   const isUntouched = formerId !== undefined && formerId === begun.formerId;
   const claim = await readClaim(observation.cluster, namedOrdinal(spec, begun));
   // If the new member has broken too, a new value restarts the replacement instead of finishing it.
-  if (begun.token !== readReplacement(observation.workload!).replacing?.token && isBroken(observation, begun))
-    return fresh;
+  if (isNewValue && isBroken(observation, begun)) return fresh;
   const isLeftOver = claim && isUnwanted(claim, nextStorage(observation.workload!, spec), begun.storage);
   const formerClaim = isLeftOver ? claim.metadata.uid : begun.formerClaim;
   return { ...begun, formerClaim, storage, proof: begun.proof ?? (isUntouched ? proof : undefined) };

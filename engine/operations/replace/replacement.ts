@@ -4,6 +4,7 @@ import {
   type Cluster,
   CORRUPT,
   carryOutSteps,
+  FatalError,
   isOnHosts,
   type Journal,
   type KubeCluster,
@@ -14,19 +15,24 @@ import {
 } from "../../cluster";
 import {
   addLearner,
+  checkSameData,
+  copyRequest,
   HealthCheck,
+  type MemberChange,
   type Members,
   memberAt,
   moveLeader,
+  oddMembers,
   pickSuccessor,
   promote,
   readHealth,
   readMembers,
   removeMember,
+  sourceIn,
 } from "../../members";
 import type { PlanStep, ReplacementStep } from "../../plan";
 import type { ConditionType, Member } from "../../ports";
-import { changeLedger, withEarlier } from "../../requests";
+import { changeLedger, readLedger, requestText, withEarlier } from "../../requests";
 import { HostSlot } from "./host-slot";
 import { PodSlot } from "./pod-slot";
 import { recordReplacement } from "./replacement-proof";
@@ -71,6 +77,9 @@ export async function readState(
   };
 }
 
+/** The steps that give up the old member's data, or that decide whose data the new member gets. */
+const GUARDED: ReplacementStep["kind"][] = ["move-leader", "remove", "delete-volume", "add"];
+
 interface Observed extends Members {
   state: ReplacementState;
 }
@@ -92,6 +101,9 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
    * step.
    */
   private isStarting = false;
+  /** The other members whose data differs from the data to keep, as of the last comparison. */
+  private odd: string[] = [];
+  private readonly change: MemberChange;
 
   constructor(
     cluster: Cluster,
@@ -102,6 +114,7 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
     this.cluster = withReplaced(cluster, replacement);
     this.name = withoutToken(replacement.token);
     this.slot = slotOf(this.cluster, replacement);
+    this.change = replacement.reason === "new" ? {} : { member: this.name, source: sourceIn(replacement.token) };
   }
 
   async run(): Promise<void> {
@@ -126,7 +139,9 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
   async look(): Promise<Observed> {
     const found = await readMembers(this.cluster, this.journal);
     const { blamed } = found.corruption ?? {};
-    return { ...found, state: await readState(this.cluster, this.replacement, { ...found, blamed }) };
+    // A member with other data is no successor.
+    const pods = found.pods.filter(({ name }) => name === this.name || !this.odd.includes(name));
+    return { ...found, state: await readState(this.cluster, this.replacement, { ...found, pods, blamed }) };
   }
 
   next({ state }: Observed): ReplacementStep | undefined {
@@ -172,6 +187,8 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
   }
 
   async act(look: Observed, step: ReplacementStep): Promise<string | undefined> {
+    const problem = GUARDED.includes(step.kind) && (await this.keepGoodData(look, step));
+    if (problem) return problem;
     switch (step.kind) {
       case "disarm":
         await this.cluster.ports.etcd.disarm(look.corruption!.address, CORRUPT, CALL_DEADLINE_MS);
@@ -187,12 +204,43 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
           this.isStarting = true;
         });
       case "add":
-        return addLearner(this.health(look), this.ordinal, look);
+        return addLearner(this.health(look), this.ordinal, look, this.change);
       case "start":
         return this.slot.letJoin(look);
       case "promote":
         return this.promote(look);
     }
+  }
+
+  /** Compares the members, and makes one with good data the leader, from which the new member copies. */
+  private async keepGoodData(look: Observed, step: ReplacementStep): Promise<string | undefined> {
+    const { change, name } = this;
+    const health = this.health(look);
+    const unqueried = [{ name, pod: await this.slot.previousPod(look.pods) }];
+    const groups = await checkSameData(health, { ...change, unqueried });
+    if (typeof groups === "string") return groups;
+    this.odd = oddMembers(groups, change.source);
+    if (step.kind === "move-leader" && this.odd.includes(step.successor)) return `${step.successor} has other data`;
+    const { leader = name } = look;
+    if (leader === name || !this.odd.includes(leader)) return undefined;
+    const good = groups.flat().filter((each) => !this.odd.includes(each));
+    const successor = pickSuccessor(look.pods.filter((pod) => good.includes(pod.name)))?.name ?? good[0]!;
+    const problem = await moveLeader(health, { member: leader, successor }, this.journal);
+    return problem ?? `${leader} was the leader a moment ago`;
+  }
+
+  /** Without a majority, the new member decides which data wins, so it must have the data that the user chose. */
+  private async assertSource(look: Observed): Promise<void> {
+    const { cluster, name } = this;
+    const { source } = this.change;
+    if (source === undefined) return;
+    const groups = await checkSameData(this.health(look), this.change);
+    if (typeof groups === "string" || !oddMembers(groups, source).includes(look.leader ?? "")) return;
+    const { entries } = await readLedger(cluster, look.workload);
+    throw new FatalError(
+      "ETCD_DATA_CORRUPT",
+      `${look.leader} has become the leader, so ${name} may have copied its data instead of that of ${source}. To copy again, set ${requestText(copyRequest(name, source, entries))}`,
+    );
   }
 
   private async remove(look: Observed): Promise<string | undefined> {
@@ -207,17 +255,22 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
       name,
       pod: await slot.previousPod(look.pods),
     };
-    return removeMember(health, { ...member, isBehindService: slot.isBehindService }, look.pods);
+    return removeMember(
+      health,
+      { ...member, isBehindService: slot.isBehindService, source: this.change.source },
+      look.pods,
+    );
   }
 
   private async promote(look: Observed): Promise<string | undefined> {
+    await this.assertSource(look);
     // From here on, the new member depends on its data like any other member.
     if (!this.marked) {
       await this.slot.close();
       await this.slot.settle?.();
       this.marked = true;
     }
-    return promote(this.health(look), this.ordinal, look);
+    return promote(this.health(look), this.ordinal, look, this.change);
   }
 
   private health({ members }: Observed): HealthCheck {

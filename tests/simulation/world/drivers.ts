@@ -62,8 +62,8 @@ async function pulumiJob(world, { preview: runPreview, update, outputs }) {
     Object.assign(seen, { plan: notes.filter((line) => !warnings.includes(line)), warnings });
     if (!update) return { ...seen, hasChanges: changed.length > 0 };
     seen.warnings.push(...(await update()).warnings);
-    const { at = 0, lines } = outputs().outages ?? {};
-    return at >= startedAt ? { ...seen, errors: lines, exit: "ETCD_OUTAGE_NEAR" } : seen;
+    const { at = 0, lines, codes = ["ETCD_OUTAGE_NEAR"] } = outputs().outages ?? {};
+    return at >= startedAt ? { ...seen, errors: lines, exit: codes[0] } : seen;
   } catch (error) {
     return { ...seen, errors: error.message.split("\n"), exit: codeIn(error) };
   }
@@ -147,7 +147,7 @@ export class HostsDriver {
     const inputs = { spec, access: { hosts: [] }, owner: "organization/etcd/test", ...(spec.tls && this.supplied) };
     this.world.data.update = { spec, startedAt: this.world.now() };
     const deploy = (dryRun) => () =>
-      this.scenario.faults.run(spec, undefined, async (ports) => {
+      this.scenario.faults.run(spec, this.state.outputs("hosts")?.spec, async (ports) => {
         const run = new Deployment(ports, this.state, dryRun);
         await run.declare("hosts", inputs);
         return { notes: run.lines, warnings: run.warnings, changed: [...run.changed.keys()] };

@@ -12,6 +12,7 @@ import {
   type PodAddress,
 } from "../../../engine/ports";
 import { subjectAltNames } from "../../../engine/x509/certificate";
+import { copyToLearners, hashOf } from "./hashes";
 import { accepts, acceptsClient } from "./leaves";
 import type { EtcdProcess, RaftMember } from "./raft";
 import type { World } from "./world";
@@ -49,6 +50,7 @@ export class SimulatedEtcd implements EtcdPort {
       term: BigInt(raft.term),
       raftIndex: BigInt(member.stored),
       appliedIndex: BigInt(Math.min(member.stored, raft.committed)),
+      revision: this.world.databases.revision,
       isLearner: member.isLearner,
       version: process.version,
       ...statusErrors([...(leader ? [] : ["etcdserver: no leader"]), ...this.alarmErrors()]),
@@ -75,10 +77,12 @@ export class SimulatedEtcd implements EtcdPort {
   async addLearner(address: MemberAddress, peerUrl: string) {
     this.reachQuorum(address);
     this.world.raft.addLearner(peerUrl);
+    copyToLearners(this.world);
   }
 
   async promote(address: MemberAddress, id: string) {
     this.reachQuorum(address);
+    copyToLearners(this.world);
     this.world.raft.promote(id);
   }
 
@@ -161,6 +165,12 @@ export class SimulatedEtcd implements EtcdPort {
 
   async storage(address: MemberAddress) {
     return this.world.databases.of(this.enter(address).member);
+  }
+
+  async hash(address: MemberAddress, revision: bigint | undefined) {
+    const { member } = this.enter(address);
+    if (member.isLearner) throw new Failure("no-answer", "etcdserver: rpc not supported for learner");
+    return hashOf(this.world, member, revision);
   }
 
   async compact(address: MemberAddress, revision: bigint) {

@@ -3,6 +3,7 @@ import { type EtcdPort, Failure, type KubePort, type Ports, type ReportPort } fr
 import type { KubeObject } from "../../../manifests";
 import { Disturbances, type FaultKind } from "./disturbances";
 import { SimulatedEtcd } from "./etcd-port";
+import { damagedMembers } from "./hashes";
 import type { Invariants } from "./invariants";
 import { SimulatedKube } from "./kube-port";
 import { Course, deedOf, type Moment } from "./moments";
@@ -206,6 +207,7 @@ export class Faults {
   ): Promise<unknown> {
     if (name === "versions" && !this.world.versionsMatter) return perform();
     if (name === "storage" && !this.world.databases.matter) return perform();
+    if (name === "hash" && damagedMembers(this.world).length === 0) return perform();
     // The adapter knows the release from its first call on.
     if (name === "release" || isForLease(name, args)) return perform();
     this.calls += 1;

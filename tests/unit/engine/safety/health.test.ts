@@ -10,7 +10,11 @@ const alarmed = (name) => ({ alarms: [{ name, member: "id-db-1" }] });
 test("a healthy verdict has the leader, the voters and what was read", async () => {
   const still = Object.assign(new Still(), { leader: "db-1" });
   const { members, pods, workload } = still;
-  const voters = pods.map((pod) => ({ id: `id-${pod.name}`, pod }));
+  const voters = pods.map((pod) => ({
+    id: `id-${pod.name}`,
+    pod,
+    status: expect.objectContaining({ id: `id-${pod.name}` }),
+  }));
   expect(await readHealth(still.cluster)).toEqual({
     isHealthy: true,
     reasons: [],

@@ -73,6 +73,8 @@ interface HostsInputs extends AwaitingInputs, VersionInputs, UserInputs, PeerInp
   hasFirstLeaves?: boolean | undefined;
   /** An output: imminent outages that the last update found and did not prevent. */
   outages?: NearOutages;
+  /** Set by the guard, only for a deletion: see `destroyHosts`. */
+  deletable?: string[];
 }
 
 type Ports = HostsPorts & { report: EngineReport };
@@ -176,7 +178,7 @@ export const hostRollout: Methods<HostsInputs, Ports> = {
     return { ...last, endpoints, members, caBundle, outages: nearOutagesOutput(outages, ports.clock.machine()) };
   },
 
-  delete: (ports, { spec, owner }) => destroyHosts(ports, spec, { owner }, holder),
+  delete: (ports, { spec, owner, deletable }) => destroyHosts(ports, spec, { owner, deletable }, holder),
 };
 
 const command = new Command();

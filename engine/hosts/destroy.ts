@@ -1,4 +1,5 @@
 import type { EtcdSpec } from "../../config";
+import { quote } from "../../manifests";
 import type { OwnerClaim } from "../checks";
 import { Cluster, FatalError, withLease } from "../cluster";
 import { stopMember } from "../members";
@@ -7,6 +8,11 @@ import { GUIDE } from "./health";
 import { keptOn } from "./kept";
 import { otherOwner } from "./owner";
 
+interface DestroyClaim extends OwnerClaim {
+  /** The URNs of the machines that Pulumi may delete afterwards. */
+  deletable?: string[] | undefined;
+}
+
 /**
  * Stops the members and removes their files, but not their data. Changes nothing unless every host of `ports` answers.
  * Waits for another update of the cluster to end.
@@ -14,7 +20,7 @@ import { otherOwner } from "./owner";
 export async function destroyHosts(
   ports: HostsPorts,
   spec: EtcdSpec,
-  claim: OwnerClaim,
+  claim: DestroyClaim,
   holder: string,
 ): Promise<void> {
   if ((await ownHosts(ports, claim)).length === 0) return;
@@ -28,7 +34,7 @@ export async function destroyHosts(
   });
 }
 
-async function ownHosts({ hosts, report }: HostsPorts, claim: OwnerClaim): Promise<HostFacts[]> {
+async function ownHosts({ hosts, report }: HostsPorts, claim: DestroyClaim): Promise<HostFacts[]> {
   const facts = await hosts.survey().catch((error) => {
     const { message, failureCode } = expected(error, "no-answer", "other");
     throw new FatalError(
@@ -38,6 +44,11 @@ async function ownHosts({ hosts, report }: HostsPorts, claim: OwnerClaim): Promi
   });
   const owner = otherOwner(claim, facts);
   if (owner === undefined) return facts.filter(({ isInstalled, hasTemplate }) => isInstalled || hasTemplate);
+  if (claim.deletable?.length)
+    throw new FatalError(
+      "ETCD_MACHINE_AT_RISK",
+      `${owner} has adopted the cluster, but its machines are still in this stack, and Pulumi would delete them with the data. Run \`pulumi state protect --yes ${claim.deletable.map(quote).join(" ")}\`, and then this command again. To drop this whole stack and delete nothing, run \`pulumi stack rm --force\``,
+    );
   report.warn?.(`the members keep running, because ${owner} has adopted the cluster`);
   return [];
 }

@@ -114,7 +114,9 @@ function discardValue({ owner, discarded = "" }: HostsClaim): string {
 function lossProblems(claim: HostsClaim, facts: HostFacts[]): CodedProblem[] {
   const { spec, discardData } = claim;
   const { dataDir } = spec.hosts!;
-  const isUnseen = (host: HostFacts): boolean => host.bootstrap !== "" && !isClosed(host) && !host.hasLease;
+  // A script that is newer than those of the founders still waits, and has written no bootstrap settings.
+  const isUnseen = (host: HostFacts): boolean =>
+    (host.bootstrap !== "" || !host.hasData) && !isClosed(host) && !host.hasLease;
   const isEmpty = !facts.some(({ hasData }) => hasData);
   if (!isEmpty && !facts.every(isUnseen)) return [];
   const rule = isEmpty

@@ -59,6 +59,22 @@ export async function findDeletionCandidates(
   return { stack: state.stack, pending, dropped: [...unused, ...previous].filter((each) => isAmong(each, exposed)) };
 }
 
+/** The machines that Pulumi may delete once HostRollout is gone. */
+export async function deletableMachines(last: GuardedInputs, { state: read }: GuardPorts): Promise<Instance[]> {
+  const { machines = [], owner, resourceUrn } = last;
+  const state = await read(owner);
+  if (!state) return machines;
+  const own = state.entries.filter(({ urn }) => withoutStack(urn) === withoutStack(resourceUrn));
+  const linked = withDependencies(
+    state,
+    own.flatMap(({ dependencies = [] }) => dependencies),
+  );
+  const isMachine = (urn: string): boolean => looksLikeMachine(urn) || machines.some((each) => each.urn === urn);
+  return state.entries.filter(
+    (entry) => linked.has(entry.urn) && isMachine(entry.urn) && isDeletable(entry) && !entry.protect,
+  );
+}
+
 type Identified = GuardedInputs & { identities: Identities };
 
 function hostsOn(

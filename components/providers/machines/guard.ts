@@ -2,13 +2,20 @@ import type { CodedProblem } from "../../../config";
 import { ANY_FAILURE, failureText, Refusal, tolerate } from "../../../engine";
 import { appliesNothing } from "../../state/cli-command";
 import { markerOf } from "../../state/machines";
-import { fromWire } from "../../state/wire";
+import { fromWire, toWire } from "../../state/wire";
 import { type CheckResult, failWithCode, isUnknown, type provider } from "../base";
 import { logged } from "../engine-log";
 import { EngineReport } from "../report";
-import { findDeletionCandidates } from "./deletion-candidates";
+import { deletableMachines, findDeletionCandidates } from "./deletion-candidates";
 import { type GuardedInputs, type GuardPorts, namesOf } from "./inputs";
-import { deletionWarning, droppedWarning, emptyProblems, type PendingDeletions, pendingProblems } from "./pending";
+import {
+  deletionWarning,
+  droppedProblems,
+  droppedWarning,
+  emptyProblems,
+  type PendingDeletions,
+  pendingProblems,
+} from "./pending";
 import { DeletionVeto } from "./veto";
 import { replacementWarning } from "./warning";
 
@@ -50,6 +57,11 @@ export function guardingMachines(inner: Provider, guardPorts: GuardPorts): Provi
       const refusal = isAsked && !appliesNothing() && (await veto.refusal(last, machines ?? []));
       return refusal ? failWithCode(refusal) : inner.diff(id, before, after);
     },
+
+    async delete(id, outputs) {
+      const machines = await deletableMachines(parse(outputs), guardPorts);
+      return inner.delete(id, { ...outputs, ...toWire({ deletable: machines.map(({ urn }) => urn) }) });
+    },
   };
 }
 
@@ -71,7 +83,10 @@ async function judge(result: CheckResult, deletions: PendingDeletions, guardPort
   const discards = fromWire(result.inputs).discarded !== olds.discarded;
   // If a host does not respond yet, a preview leaves the decision to the update.
   const empty = (await emptyHosts(deletions, guardPorts)) ?? (news.dryRun ? [] : namesOf(news.spec));
-  const failures = failuresOf(emptyProblems(deletions, empty, discards));
+  const lost = emptyProblems(deletions, empty, discards);
+  // A member that has no data, and may start without it, does not need its previous machine.
+  const needed = dropped.filter(({ hosts }) => !hosts.every((host) => empty.includes(host)));
+  const failures = failuresOf(lost.length > 0 ? lost : droppedProblems({ ...deletions, dropped: needed }));
   const warning = failures.length === 0 && droppedWarning(deletions);
   if (warning) new EngineReport(news.resourceUrn).warn(warning);
   return { ...result, failures };

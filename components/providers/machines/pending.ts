@@ -7,6 +7,7 @@ import {
   keyName,
   withoutToken,
 } from "../../../config";
+import { quote } from "../../../manifests";
 import { type Machine, partsOf } from "../../state/machines";
 import type { DeletionCandidates, Pending } from "./deletion-candidates";
 import { canSpareOne, type GuardedInputs, namesOf } from "./inputs";
@@ -68,15 +69,32 @@ export function deletionWarning({ stack, pending, dropped, olds, news }: Pending
   );
 }
 
-/** Warns about members that stay on machines which Pulumi may delete, when no check can be sure. */
+/**
+ * Refuses an update after which nothing keeps Pulumi from deleting the machine of a member that stays. A check cannot
+ * know whether the program still declares that machine.
+ */
+export function droppedProblems(deletions: PendingDeletions): CodedProblem[] {
+  const used = stillUsed(deletions);
+  if (used.length === 0 || deletions.stack === undefined) return [];
+  const rule = `no longer depends on ${listed(used)}, but no member moves. If a machine has left the program or has a new name, this update would delete it with its member's data`;
+  const urns = used.map(({ urn }) => quote(urn)).join(" ");
+  const fix = `Keep these resources in the program with the option protect: true, and with aliases if you have renamed them. Then run \`pulumi state protect --yes --stack ${deletions.stack} ${urns}\`, and the update again`;
+  return [codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, fix)];
+}
+
+/** Without the state, a refusal could not see that its advice was followed. */
 export function droppedWarning(deletions: PendingDeletions): string | undefined {
-  const { olds, news, dropped, stack } = deletions;
-  const moved = [...hostChanges(olds.spec, news.spec).moved.map(({ name }) => name), replacedMember(deletions)];
-  const stays = (name: string): boolean => namesOf(news.spec).includes(name) && !moved.includes(name);
-  const used = dropped.filter(({ hosts }) => hosts.some(stays));
+  const used = stillUsed(deletions);
   if (used.length === 0) return undefined;
-  const when = stack === undefined ? "has left the program or is pending deletion" : "has left the program";
-  return `${keyName("hosts")}: no longer depends on ${listed(used)}. If a machine ${when}, this update deletes it with its member's data. See ${WAY_OUT}`;
+  return `${keyName("hosts")}: no longer depends on ${listed(used)}. If a machine has left the program or is pending deletion, this update deletes it with its member's data. See ${WAY_OUT}`;
+}
+
+function stillUsed(deletions: PendingDeletions): Machine[] {
+  const { olds, news, dropped } = deletions;
+  const moved = [...hostChanges(olds.spec, news.spec).moved.map(({ name }) => name), replacedMember(deletions)];
+  const stays = (name: string): boolean =>
+    !moved.includes(name) && news.access.hosts.some((host) => host.name === name && !host.gone);
+  return dropped.filter(({ hosts }) => hosts.some(stays));
 }
 
 /** The member that this update moves off its machine. A cluster's only member cannot be replaced. */

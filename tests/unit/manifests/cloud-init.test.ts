@@ -2,7 +2,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { gunzipSync } from "node:zlib";
 import { parse } from "yaml";
 import { parseHosts } from "../../../config";
-import { cloudInit, installScript, smallCloudInit } from "../../../manifests";
+import { cloudInit, firstBootScript, smallCloudInit } from "../../../manifests";
 import { authority } from "../../simulation/world/leaves";
 
 /** Random bytes, which compress no better than keys. */
@@ -14,7 +14,7 @@ function scriptFor(members: number) {
   // The sizes of RSA keys with 2048 bits, which are the default, and of their certificates.
   const leaf = () => ({ certificate: pem("CERTIFICATE", 900), key: pem("PRIVATE KEY", 1220) });
   const material = { ca: authority("ca-a").certificate, leaves: { server: leaf(), peer: leaf(), client: leaf() } };
-  return installScript(parseHosts({ hosts, tls: { ca: {} } }).spec, 0, material, "organization/etcd/production id");
+  return firstBootScript(parseHosts({ hosts, tls: { ca: {} } }).spec, 0, material, "organization/etcd/production id");
 }
 
 test.each([1, 3, 7])("the user data of one of %i members with TLS fits into the 16 KB of EC2", (members) => {

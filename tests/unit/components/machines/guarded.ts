@@ -47,6 +47,11 @@ export class Guarded {
     return this.ask(last, { [markerOf(index, last.spec.replicas)]: UNKNOWN });
   }
 
+  /** What the inner provider is told about machines. */
+  delete(last: object) {
+    return this.#provider.delete("id", toWire(last));
+  }
+
   ask(last: object, unknown: object) {
     return this.#provider.diff("id", toWire(last), toWire({ ...last, ...unknown }));
   }
@@ -54,6 +59,7 @@ export class Guarded {
   #create() {
     const inner = {
       check: async (_, inputs) => ({ inputs, failures: this.failures.map((reason) => ({ property: "", reason })) }),
+      delete: async (_, outputs) => outputs.__deletable,
       diff: async () => ({ changes: false }),
     };
     return guardingMachines(inner as never, {

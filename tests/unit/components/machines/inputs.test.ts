@@ -2,7 +2,13 @@ import * as pulumi from "@pulumi/pulumi";
 import { MockMonitor } from "@pulumi/pulumi/runtime/mocks";
 import { EtcdHosts } from "../../../../components";
 import { requireHostRollout } from "../../../../components/hosts/skipped-rollout";
-import { inputsOf } from "./guarded";
+import { commandLines } from "../../../../components/state/cli-command";
+import { inputsOf, urnOf } from "./guarded";
+
+jest.mock("../../../../components/state/cli-command", () => ({
+  appliesNothing: () => false,
+  commandLines: jest.fn(() => []),
+}));
 
 const registered = jest.spyOn(MockMonitor.prototype, "registerResource");
 const NAMES = ["etcd-0", "etcd-1", "etcd-2"];
@@ -78,6 +84,22 @@ describe("an update that leaves HostRollout out", () => {
   test("fails if a machine has another address", async () => {
     await expect(run(["10.0.1.1", "10.0.0.2"])).rejects.toThrow(
       /^ETCD_PARTIAL_UPDATE: etcd-0: the machine is replaced/,
+    );
+  });
+
+  test.each([
+    ["fails", "new", ["--target", "**vm"], true],
+    ["goes on with the same machine", "old", ["--target", "**vm"], false],
+    ["leaves the decision to HostRollout if that runs", "new", [], false],
+  ])("with the same address, %s", async (_, id, flags, fails) => {
+    const machine = { urn: urnOf("vm", "cloud:index:Server"), hosts: ["etcd-0"] };
+    const outputs = { rollout: { type: "", outputs: { __machines: [{ ...machine, id: "old" }] } } };
+    await pulumi.runtime.setMocks({ newResource: () => ({ id, state: {} }), call: () => ({ outputs }) });
+    jest.mocked(commandLines).mockReturnValueOnce([["up", ...flags]]);
+    const rollout = { spec: pulumi.output(spec), access: pulumi.output(access), urn: pulumi.output("rollout") };
+    const done = requireHostRollout(rollout as never, { spec, access }, Promise.resolve([{ ...machine, id }]));
+    expect(await done.catch(String)).toEqual(
+      fails ? expect.stringContaining("ETCD_PARTIAL_UPDATE: etcd-0") : undefined,
     );
   });
 

@@ -81,10 +81,26 @@ describe.each([
     expect(await guard.check(olds, inputsOf(OLD.slice(0, 2), machinesOf([]).slice(0, 2)))).toBe("");
   });
 
-  test("machines that the hosts no longer use come before other advice, or get a warning", async () => {
+  test("machines that the hosts no longer depend on are refused until they are protected", async () => {
     replace([]);
+    const refusal = await guard.check(olds, inputsOf(OLD));
+    expect(refusal).toMatch(/no longer depends on vm-0 \(ID old-0\).*would delete it with its member's data/);
+    const named = /`pulumi state protect --yes --stack dev (.*?)`/.exec(refusal)![1]!.split(" ");
+    guard.entries = guard.entries!.map((entry) => ({ ...entry, protect: named.includes(entry.urn) }));
     expect(await guard.check(olds, inputsOf(OLD))).toBe("");
-    expect(warnings()).toMatch(/no longer depends on vm-0 \(ID old-0\).*deletes it with its member's data/);
+    expect(warnings()).toBe("");
+  });
+
+  test("a deletion of the cluster learns which machines Pulumi could delete next", async () => {
+    replace([], {}, SERVER);
+    guard.entries!.push({ urn: urnOf("unrelated", SERVER), custom: true });
+    Object.assign(guard.entries![0]!, { protect: true });
+    Object.assign(guard.entries![1]!, { retainOnDelete: true });
+    expect(await guard.delete(olds)).toEqual([urnOf("vm-2", SERVER)]);
+  });
+
+  test("machines that the hosts no longer use come before other advice", async () => {
+    replace([]);
     guard.failures = ["Set it back"];
     expect(await guard.check(olds, inputsOf(NEW))).toMatch(/Keep them in the program.*\nSet it back$/);
     expect(await guard.check(olds, inputsOf(OLD, machinesOf([])))).toBe("Set it back");

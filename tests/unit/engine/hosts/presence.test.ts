@@ -35,8 +35,11 @@ describe("a stack that knows its cluster", () => {
     expect(installPlan(found).map(({ kind }) => kind === "install")).toEqual([false, true, true, true]);
   });
 
-  test("does not take for its own what install scripts have founded", async () => {
-    const facts = factsOf(SCRIPTED, SCRIPTED, SCRIPTED);
+  test.each([
+    ["all hosts", SCRIPTED],
+    ["the hosts that it began with", { ...EMPTY, hasTemplate: true, isInstalled: true }],
+  ])("does not take for its own what install scripts have founded on %s", async (_, last) => {
+    const facts = factsOf(SCRIPTED, SCRIPTED, last);
     const message = await refusal(facts);
     expect(message).toMatch(
       /install scripts have reinstalled all hosts.*continue with the data that the hosts have now/,
@@ -106,4 +109,11 @@ test("destroy leaves the hosts alone that another stack has taken over", async (
   const ports = { hosts: { survey: async () => facts }, report: { warn: jest.fn() } };
   await destroyHosts(ports, spec, { owner }, "holder");
   expect(ports.report.warn).toHaveBeenCalledWith(expect.stringContaining("the members keep running"));
+});
+
+test("destroy does not go on to delete the machines of such hosts", async () => {
+  const ports = { hosts: { survey: async () => factsOf({ ...RUNNING, owner: "organization/etcd/other 5678" }) } };
+  await expect(destroyHosts(ports, spec, { owner, deletable: ["urn:a$b::vm"] }, "holder")).rejects.toThrow(
+    "Run `pulumi state protect --yes 'urn:a$b::vm'`",
+  );
 });

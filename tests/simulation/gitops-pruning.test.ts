@@ -107,3 +107,11 @@ test("the CA does not leave the manifests with the move to a lock file", async (
   expect(await refusal(story.update(next, { writesLock: true }))).toContain("was not rendered from this config");
   expect(story.applies).toEqual([]);
 });
+
+test("the CA does not leave the manifests while the config refers to its Issuer", async () => {
+  const story = await GitOpsStory.running({}, PRUNING);
+  await story.update({ tls: { issuer: {} } });
+  const byName = { tls: { issuerRef: { name: "db-issuer-ca-1", kind: "Issuer" } } };
+  expect(await refusal(story.update(byName))).toMatch(/tls\.issuerRef.*db-issuer-ca-1/);
+  expect(story.applies).toEqual([]);
+});

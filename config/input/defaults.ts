@@ -11,7 +11,7 @@ export function defaultsKey(lines: string[]): z.ZodType<number | undefined> {
     {
       test: (v) => v !== 1,
       rule: "is no longer supported, because there is one set of defaults",
-      fix: `Remove the key. For each value that you need to keep, write its line: ${lines.map((line) => `\`${line}\``).join(", ")}. See docs/configuration.md#defaults`,
+      fix: `Remove the key. For each value that your cluster has and must keep, write its line: ${lines.map((line) => `\`${line}\``).join(", ")}. See docs/configuration.md#defaults`,
     },
   );
   return z

@@ -49,7 +49,7 @@ export async function far(lab: Lab): Promise<void> {
 }
 
 function programOf(scenario: Scenario, issuer: string | undefined): string {
-  return etcdProgram({ ...clusterArgs(scenario, ownTlsOf(issuer)) });
+  return etcdProgram(clusterArgs(scenario, ownTlsOf(issuer)));
 }
 
 /** Kubernetes restarts the pods of the same program, twice for each run. */

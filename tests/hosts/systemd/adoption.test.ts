@@ -11,7 +11,7 @@ import { describeWithMachines, machines } from "./machine";
 jest.setTimeout(600_000);
 
 describeWithMachines("a machine whose etcd was set up by hand", () => {
-  const cluster = new HostsCluster(machines(1), { adopt: true });
+  const cluster = new HostsCluster(machines(1), { adopt: true, settings: { autoCompaction: { retention: 0 } } });
   const machine = cluster.hosts[0]!;
   const [old, next] = [new TestAuthority("old-ca"), new TestAuthority("new-ca")];
   const previous = cluster.leaf(old, "kubernetes");

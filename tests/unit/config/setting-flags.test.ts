@@ -62,8 +62,10 @@ test("members get the flags in the order of their names, between those of pulumi
     .spec as Workload;
   const args = template.spec.containers[0]!.args;
   const first = args.indexOf("--log-level=warn");
-  expect(args.slice(first - 1, first + 4)).toEqual([
+  expect(args.slice(first - 3, first + 4)).toEqual([
     "--initial-cluster-token=etcd/etcd",
+    "--auto-compaction-mode=periodic",
+    "--auto-compaction-retention=1h",
     "--log-level=warn",
     "--metrics=extensive",
     "--quota-backend-bytes=1073741824",
@@ -73,7 +75,7 @@ test("members get the flags in the order of their names, between those of pulumi
 
 test("feature gates of the user are kept", () => {
   const extraArgs = { "feature-gates": "PriorityRequest=true" };
-  expect(chosenFlags(spec({ extraArgs, settings: { corruptionCheck: { initial: true } } }))).toEqual({
+  expect(chosenFlags(spec({ extraArgs, settings: { corruptionCheck: { initial: true } } }))).toMatchObject({
     "feature-gates": "PriorityRequest=true,InitialCorruptCheck=true",
   });
 });
@@ -81,7 +83,7 @@ test("feature gates of the user are kept", () => {
 test("empty sections and written-out defaults leave no trace in the spec", () => {
   const settings = { autoCompaction: {}, corruptionCheck: { initial: false } };
   expect(spec({ settings })).toEqual(spec({}));
-  expect(spec({ settings })).not.toHaveProperty("settings");
+  expect(spec({ settings: { ...settings, autoCompaction: { retention: 0 } } })).not.toHaveProperty("settings");
 });
 
 describe("a change", () => {

@@ -44,8 +44,11 @@ test.each([
 );
 
 test("the program of 0.4.0, which has `defaults: 1`, is told what to write", async () => {
-  const previewing = previewProgram(() => require("./0.4.0/program"), await Scenario.settled(tlsSpec()));
-  await expect(previewing).rejects.toThrow(/defaults.*Remove the key.*settings.autoCompaction.retention: 0/s);
+  const program = () => {
+    expect(() => require("./0.4.0/program")).toThrow(/defaults = 1.*Remove the key.*autoCompaction.retention: 0/s);
+    return { isRefused: true };
+  };
+  expect((await previewProgram(program, new Scenario(tlsSpec()))).outputs).toEqual({ isRefused: true });
 });
 
 test.each([

@@ -25,9 +25,9 @@ const OPEN = {
 };
 
 const LIMITS = [
+  { peer: { membersOnly: false } },
   {},
-  { peer: { membersOnly: true } },
-  { peer: { membersOnly: true }, client: { allowedNames: ["web.example.org"] } },
+  { client: { allowedNames: ["web.example.org"] } },
 ];
 
 describeWithEtcd("whom a member admits", () => {

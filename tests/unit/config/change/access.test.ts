@@ -6,9 +6,11 @@ const shared = { issuerRef: { kind: "ClusterIssuer", name: "company" } };
 const peer = { membersOnly: true };
 const auth = { secretName: "root", enabled: true };
 
+const open = { peer: { membersOnly: false } };
+
 test.each([
   [{ issuer: {} }, "every certificate of Issuer etcd-issuer-ca-1", "only members"],
-  [shared, "every certificate of ClusterIssuer company", "every certificate of ClusterIssuer company"],
+  [{ ...shared, ...open }, "every certificate of ClusterIssuer company", "every certificate of ClusterIssuer company"],
   [{ issuer: shared }, "every certificate of the root of ClusterIssuer company", "only members"],
   [{ ca: {}, peer, client: { auth: "none" } }, "anyone", "only members"],
   [
@@ -17,7 +19,7 @@ test.each([
     "only members",
   ],
   [
-    { ca: {}, trustedCAs: [{ secret: { name: "a" } }] },
+    { ca: {}, ...open, trustedCAs: [{ secret: { name: "a" } }] },
     "every certificate of own CA etcd CA or tls.trustedCAs",
     "every certificate of own CA etcd CA or tls.trustedCAs",
   ],
@@ -29,9 +31,9 @@ test.each([
 });
 
 test.each([
-  [shared, {}, "set etcd:tls.client.allowedNames and etcd:tls.peer.membersOnly."],
-  [{ ...shared, peer }, {}, "set etcd:tls.client.allowedNames."],
-  [shared, { auth }, "set etcd:tls.peer.membersOnly."],
+  [{ ...shared, ...open }, {}, "set etcd:tls.client.allowedNames and etcd:tls.peer.membersOnly."],
+  [shared, {}, "set etcd:tls.client.allowedNames."],
+  [{ ...shared, ...open }, { auth }, "set etcd:tls.peer.membersOnly."],
   [{ issuer: shared }, {}, "set etcd:tls.client.allowedNames."],
   [{ ...shared, peer, client: { allowedNames: [] } }, {}, undefined],
   [{ issuer: {} }, {}, undefined],
@@ -63,7 +65,7 @@ test("other updates of an open cluster stay quiet", () => {
 test("a move from tls.issuer warns of applications' renamed Secrets, and of the peer port's limit", () => {
   const clients = [{ name: "orders" }];
   const warnings = (tls) => accessAfter(specOf({ issuer: {}, clients }), specOf({ ...tls, clients })).warnings;
-  expect(warnings({ ca: {} })).toEqual([
+  expect(warnings({ ca: {}, certificates: [{ alias: "client", sameAs: "server" }] })).toEqual([
     expect.stringContaining("deletes Secret etcd-client-orders-cert, and pods must mount etcd-client-orders-own-cert"),
     expect.stringContaining("set etcd:tls.peer.membersOnly to true"),
   ]);

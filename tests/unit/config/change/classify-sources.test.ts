@@ -10,6 +10,8 @@ describe("sources of certificates", () => {
   const secrets = { server: "a", peer: "b", client: "c" };
   const own = (fields: object = {}, more: object = {}) => ({ tls: { ca: fields, ...more } });
   const REISSUE = { kind: "reissue", aliases: ALL, issuerChanged: true, caMayChange: true, templateChanged: false };
+  // By default, the peer port is not limited with given Secrets.
+  const WITH_PEER_LIMIT = { ...REISSUE, templateChanged: true };
 
   test.each<[string, Raw, Raw, object]>([
     ["add TLS with the own CA", {}, own(), { kind: "add", aliases: ALL }],
@@ -17,10 +19,10 @@ describe("sources of certificates", () => {
     ["remove TLS with given Secrets", { tls: { secrets } }, {}, { kind: "remove", aliases: [] }],
     ["from an issuer to the own CA", { tls: { issuerRef } }, own(), REISSUE],
     ["from the own CA to an issuer", own(), { tls: { issuerRef } }, REISSUE],
-    ["from an issuer to given Secrets", { tls: { issuerRef } }, { tls: { secrets } }, REISSUE],
-    ["from given Secrets to an issuer", { tls: { secrets } }, { tls: { issuerRef } }, REISSUE],
-    ["from the own CA to given Secrets", own(), { tls: { secrets } }, REISSUE],
-    ["from given Secrets to the own CA", { tls: { secrets } }, own(), REISSUE],
+    ["from an issuer to given Secrets", { tls: { issuerRef } }, { tls: { secrets } }, WITH_PEER_LIMIT],
+    ["from given Secrets to an issuer", { tls: { secrets } }, { tls: { issuerRef } }, WITH_PEER_LIMIT],
+    ["from the own CA to given Secrets", own(), { tls: { secrets } }, WITH_PEER_LIMIT],
+    ["from given Secrets to the own CA", { tls: { secrets } }, own(), WITH_PEER_LIMIT],
     ["the next generation of the own CA", own(), own({ generation: 2 }), REISSUE],
     ["another lifetime of the own CA", own(), own({ duration: "90000h", renewBefore: "8760h" }), REISSUE],
     ["another key of the own CA", own(), own({ privateKey: { size: 384 } }), REISSUE],

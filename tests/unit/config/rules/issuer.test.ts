@@ -1,5 +1,6 @@
 import { changedCaProblems, changeLines, classify, describeProblem, parseIssuer, parseSpec } from "../../../../config";
 
+const peer = { membersOnly: true };
 const specOf = (tls, more = {}) => parseSpec({ tls, ...more }).spec;
 const issuerRef = { name: "shared" };
 
@@ -12,7 +13,7 @@ describe("tls.issuer", () => {
   });
 
   test("other sources keep the spec of earlier releases", () => {
-    expect(Object.keys(specOf({ issuerRef }).tls).filter((key) => /^(issuer|peer|clients)$/.test(key))).toEqual([]);
+    expect(Object.keys(specOf({ issuerRef }).tls).filter((key) => /^(issuer|clients)$/.test(key))).toEqual([]);
     expect(specOf({ issuer: {}, peer: { membersOnly: false } }).tls.peer).toBeUndefined();
   });
 
@@ -31,7 +32,7 @@ describe("tls.issuer", () => {
   });
 
   test("a move from an existing issuer is one update, although it closes the peer port too", () => {
-    const [from, to] = [specOf({ issuerRef }), specOf({ issuer: {} })];
+    const [from, to] = [specOf({ issuerRef, peer: { membersOnly: false } }), specOf({ issuer: {} })];
     expect(classify(from, to)).toMatchObject({ kind: "reissue", issuerChanged: true, templateChanged: true });
     expect(changeLines(from, to)[0]).toBe("tls: Issuer shared => own Issuer etcd-issuer-ca-1");
   });
@@ -83,10 +84,10 @@ test.each([
   [{ issuer: {}, clients: [{ name: "a", renewBefore: "9000h" }] }, {}, /^etcd:tls.clients\[0\].renewBefore/],
   [{ ca: {}, clients: [{ name: "a", duration: "90m" }] }, {}, /^etcd:tls.clients\[0\].duration = "90m"/],
   [{ secrets, clients: [{ name: "a" }] }, {}, /^etcd:tls.clients: cannot be combined with etcd:tls.secrets/],
-  [{ issuer: {} }, { migrate: { statefulSet: "old" } }, /^etcd:tls.peer.membersOnly = true: .*Set it to false/],
-  [{ issuer: {} }, { extraArgs: { "peer-cert-allowed-cn": "etcd-pods" } }, /^etcd:extraArgs.peer-cert-allowed-cn/],
+  [{ issuer: {}, peer }, { migrate: { statefulSet: "old" } }, /^etcd:tls.peer.membersOnly = true: .*Set it to false/],
+  [{ issuer: {}, peer }, { extraArgs: { "peer-cert-allowed-cn": "etcd-pods" } }, /^etcd:extraArgs.peer-cert-allowed-cn/],
   [
-    { issuer: {}, certificates: [{ alias: "client", dnsNames: ["*.etcd-pods.etcd.svc.cluster.local"] }] },
+    { issuer: {}, peer, certificates: [{ alias: "client", dnsNames: ["*.etcd-pods.etcd.svc.cluster.local"] }] },
     { namespace: "etcd" },
     /^etcd:tls.certificates\[client\].dnsNames = .*peer port/,
   ],

@@ -30,6 +30,7 @@ test("defaults: SSH as root with the keys of the agent and known_hosts, and the 
   });
   expect(access).toEqual({
     hosts: [{ name: "controller-0", host: "10.240.0.10", port: 22, user: "root", knownHosts: "~/.ssh/known_hosts" }],
+    protect: true,
   });
 });
 

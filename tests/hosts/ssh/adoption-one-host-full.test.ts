@@ -26,7 +26,10 @@ describeSideBySide("one host with an etcd that was set up by hand; a small super
       const { address, authority, cluster, host, server } = own;
       setUpByHand([host], { authority, leaf: server, httpPort: 2382 });
       const before = await answering(address, authority, server);
-      const request = (settings) => cluster.request({ tls: {}, settings: { autoCompaction: { retention: 0 }, ...settings } }, [authority], { server });
+      const request = (settings) =>
+        cluster.request({ tls: {}, settings: { autoCompaction: { retention: 0 }, ...settings } }, [authority], {
+          server,
+        });
       await expect(cluster.plan(request({}))).rejects.toThrow(/settings.httpPort.*Set it to 2382/);
       expect(await own.adopt(request({ httpPort: 2382 }), [{ ...overTls(authority, server), port: 2382 }])).toBe(1);
       expect(await answering(address, authority, server)).toEqual(before);

@@ -12,7 +12,10 @@ export class OwnHost {
   readonly server: Leaf;
 
   constructor(readonly address: string) {
-    this.cluster = new HostsCluster(testHosts(address), { adopt: true, settings: { autoCompaction: { retention: 0 } } });
+    this.cluster = new HostsCluster(testHosts(address), {
+      adopt: true,
+      settings: { autoCompaction: { retention: 0 } },
+    });
     this.host = this.cluster.hosts[0]!;
     this.server = this.cluster.leaf(this.authority, "kubernetes");
   }

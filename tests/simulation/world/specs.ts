@@ -1,4 +1,4 @@
-import { type EtcdSpec, parseSpec } from "../../../config";
+import { type EtcdSpec, parseSpec, withDefaultQuota } from "../../../config";
 import { frozen } from "./frozen";
 
 const BASE = { name: "db", namespace: "data", rollout: { stepTimeout: "2m" } };
@@ -8,7 +8,8 @@ const known = new Map<string, EtcdSpec>();
 /** Parsing takes longer than a simulated walk. All callers share one that nobody can change. */
 function spec(config: Record<string, unknown>): EtcdSpec {
   const key = JSON.stringify(config);
-  const parsed = known.get(key) ?? frozen(parseSpec(config).spec);
+  // A running cluster keeps its quota when its volumes change, so all sizes get the same one.
+  const parsed = known.get(key) ?? frozen(withDefaultQuota(parseSpec(config).spec, undefined));
   known.set(key, parsed);
   return parsed;
 }

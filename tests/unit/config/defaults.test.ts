@@ -11,7 +11,7 @@ import {
   withDefaultQuota,
   withKeptQuota,
 } from "../../../config";
-import { settledObjects } from "../../../construct/objects";
+import { firstObjects } from "../../../construct/objects";
 import { summarizePlan, summaryLines } from "../../../engine";
 import { problemsOf } from "./problems-of";
 
@@ -171,7 +171,8 @@ test("turning compaction off says that history grows", () => {
 
 test("YAML for GitOps has the init container, the delay and the probe", () => {
   const traits = (spec) => {
-    const { initContainers, containers } = settledObjects(spec, undefined).workload.spec.template.spec;
+    const workload = firstObjects({ spec, trusted: undefined }).find(({ kind }) => kind === "StatefulSet");
+    const { initContainers, containers } = workload.spec.template.spec;
     return [initContainers?.[0].name, containers[0].lifecycle?.preStop.sleep, containers[0].livenessProbe.httpGet.path];
   };
   expect(traits(specOf({}))).toEqual(["etcd-await-address", { seconds: 2 }, expect.stringContaining("exclude")]);

@@ -21,6 +21,7 @@ function lookUp(page: string, key: string): string | undefined {
 function notFound(page: string, node: SchemaNode, path = ""): string[] {
   if (node.items) return notFound(page, node.items, `${path}[]`);
   return Object.entries(node.properties ?? {}).flatMap(([name, inner]) => {
+    if (inner.deprecated) return [];
     const key = path ? `${path}.${name}` : name;
     return [...(lookUp(page, key)?.startsWith(meaningOf(inner)) ? [] : [key]), ...notFound(page, inner, key)];
   });

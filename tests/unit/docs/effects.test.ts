@@ -4,7 +4,8 @@ import { valueKeys } from "./effects/keys";
 import { objectsFor, recordTls } from "./effects/objects";
 import { configsFor, SAMPLES, STEERING } from "./effects/samples";
 
-const unrendered = valueKeys().filter((key) => !(key in SAMPLES));
+// `defaults` is accepted for earlier programs, and has no effect.
+const unrendered = valueKeys().filter((key) => !(key in SAMPLES) && key !== "defaults");
 
 beforeAll(recordTls);
 

@@ -24,11 +24,7 @@ const OPEN = {
   none: [[], [], []],
 };
 
-const LIMITS = [
-  { peer: { membersOnly: false } },
-  {},
-  { client: { allowedNames: ["web.example.org"] } },
-];
+const LIMITS = [{ peer: { membersOnly: false } }, {}, { client: { allowedNames: ["web.example.org"] } }];
 
 describeWithEtcd("whom a member admits", () => {
   const [trusted, other] = [new TestAuthority("trusted"), new TestAuthority("other")];

@@ -38,8 +38,8 @@ describe("diff", () => {
 
   test("uses the defaults for TLS settings that the spec of an older release does not have", () => {
     const next = spec({ tls: { issuerRef } });
-    const { issuerRef: ref, certificates } = next.tls!;
-    const older = { ...next, tls: { issuerRef: ref, certificates } } as EtcdSpec;
+    const { issuerRef: ref, certificates, peer } = next.tls!;
+    const older = { ...next, tls: { issuerRef: ref, certificates, peer } } as EtcdSpec;
     expect(diffSpecs(older, next)).toEqual([]);
     expect(diffSpecs(older, spec({ tls: { issuerRef, client: { auth: "none" } } }))).toEqual([
       { path: "tls.client.auth", old: "required", new: "none" },

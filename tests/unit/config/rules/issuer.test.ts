@@ -85,7 +85,11 @@ test.each([
   [{ ca: {}, clients: [{ name: "a", duration: "90m" }] }, {}, /^etcd:tls.clients\[0\].duration = "90m"/],
   [{ secrets, clients: [{ name: "a" }] }, {}, /^etcd:tls.clients: cannot be combined with etcd:tls.secrets/],
   [{ issuer: {}, peer }, { migrate: { statefulSet: "old" } }, /^etcd:tls.peer.membersOnly = true: .*Set it to false/],
-  [{ issuer: {}, peer }, { extraArgs: { "peer-cert-allowed-cn": "etcd-pods" } }, /^etcd:extraArgs.peer-cert-allowed-cn/],
+  [
+    { issuer: {}, peer },
+    { extraArgs: { "peer-cert-allowed-cn": "etcd-pods" } },
+    /^etcd:extraArgs.peer-cert-allowed-cn/,
+  ],
   [
     { issuer: {}, peer, certificates: [{ alias: "client", dnsNames: ["*.etcd-pods.etcd.svc.cluster.local"] }] },
     { namespace: "etcd" },

@@ -33,5 +33,8 @@ test("only a new cluster can join another etcd", () => {
 test("removing the old members restarts no other", () => {
   const removing = spec({ migrate: { ...migrate, removeOld: true } });
   expect(classify(spec({ migrate }), removing)).toMatchObject({ kind: "scale", aliases: [], templateChanged: false });
-  expect(classify(removing, spec({}))).toMatchObject({ kind: "none", templateChanged: false });
+  expect(classify(removing, spec({ settings: { autoCompaction: { retention: 0 } } }))).toMatchObject({
+    kind: "none",
+    templateChanged: false,
+  });
 });

@@ -44,5 +44,5 @@ test("objects of Kubernetes are kept as they are, also as JSON text", () => {
   const tolerations = [{ key: "dedicated", operator: "Equal", value: "etcd", effect: "NoSchedule" }];
   const securityContext = { runAsUser: null, fsGroup: 1000 };
   const pod = { tolerations: JSON.stringify(tolerations), securityContext };
-  expect(parseSpec({ pod }).spec.pod).toEqual({ tolerations, securityContext });
+  expect(parseSpec({ pod }).spec.pod).toEqual({ ...parseSpec({}).spec.pod, tolerations, securityContext });
 });

@@ -102,7 +102,7 @@ describe("the settings of a unit, and of a drop-in that starts etcd", () => {
   });
 
   test("or must be accepted by name, and no value is printed", () => {
-    const first = preview([etcd]);
+    const first = preview([etcd]).pasted();
     const acceptChanges = first.texts.map((text) => /add "(.*)" to acceptChanges/.exec(text)![1]);
     expect(acceptChanges).toEqual(["newer-flag", "HTTPS_PROXY", "KEY", "ExecStartPre"]);
     const { problems, accepted, spec } = first.pasted({ acceptChanges });

@@ -1,9 +1,10 @@
 import "../../../simulation/world/quick";
-import { type EtcdSpec, withDefaultQuota } from "../../../../config";
+import { type EtcdSpec, parseSpec, withDefaultQuota } from "../../../../config";
 import { Cluster, keptQuota } from "../../../../engine";
 import { plainSpec, Scenario } from "../../../simulation/world";
 
-const sized = (size: string, quota?: string): EtcdSpec => plainSpec(3, { storage: { size }, settings: { quota } });
+const sized = (size: string, quota?: string): EtcdSpec =>
+  parseSpec({ name: "db", namespace: "data", storage: { size }, settings: { quota } }).spec;
 
 /** As earlier releases have created it. */
 const unfitted = withDefaultQuota(sized("1Gi"), undefined);

@@ -40,7 +40,7 @@ describe("the config", () => {
 
   test.each([
     ["defragmentAtStart", { settings: { quota: "8Gi", defragmentAtStart: "500Mi" } }],
-    ["defragmentAtStart", { ...AT_START, storage: { size: "4Gi" } }],
+    ["defragmentAtStart", { settings: { quota: "2Gi", defragmentAtStart: "500Mi" }, storage: { size: "4Gi" } }],
     ["defragmentAtStart", { ...AT_START, extraArgs: { "quota-backend-bytes": "6000000000" } }],
     ["quota", { settings: { quota: "4Gi" } }],
   ])("warns of %s in %j, and the size that it names ends that", (key, config) => {

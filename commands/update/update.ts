@@ -1,6 +1,6 @@
 import { CodedError, classify, describeProblem, type EtcdSpec, same } from "../../config";
 import { digestOf, requestsOf } from "../../construct/lock";
-import { assertSameCluster, type LockedSource, wantedConfig } from "../../construct/locked-cluster";
+import { type LockedSource, wantedConfig } from "../../construct/locked-cluster";
 import {
   type AskedUpdate,
   Cluster,
@@ -46,7 +46,6 @@ export async function update(
   const { report } = ports;
   const found = await findStart(ports, operator, source, writesLock);
   const { spec, warnings } = wantedConfig(source, found.record.finished);
-  assertSameCluster(source.lock, found.lock.spec, spec);
   // Throws for changes that no update can make.
   classify(found.record.finished, spec);
   report.plan([`etcd cluster ${spec.namespace}/${spec.name} at ${operator.server}`]);

@@ -65,12 +65,12 @@ function isOwn(spec: EtcdSpec, name: string): boolean {
 }
 
 function byHand(names: string[]): string {
-  return `remove ${listed(names)} with \`etcdctl member remove\``;
+  return `replace ${listed(names)} by hand, while another member leads`;
 }
 
 function replaceAdvice(spec: EtcdSpec, odd: string[], used: Request[]): string {
   const own = odd.find((name) => isOwn(spec, name));
-  if (own === undefined) return `This config cannot replace it: ${byHand(odd)}`;
+  if (own === undefined) return `This config does not manage that member: ${byHand(odd)}`;
   return `To replace ${own} with a copy of the others' data, set ${requestText(unused({ kind: "replace", value: own }, used))}`;
 }
 
@@ -89,7 +89,7 @@ function choiceAdvice(spec: EtcdSpec, groups: Groups, change: MemberChange | und
 }
 
 /** A request that was never used, to replace `member` with a copy of `source`. */
-export function copyRequest(member: string, source: string, used: Request[]): Request {
+function copyRequest(member: string, source: string, used: Request[]): Request {
   for (let count = 1; ; count++) {
     const request: Request = { kind: "replace", value: `${member}/${FROM}${source}${count > 1 ? `/${count}` : ""}` };
     if (unused(request, used) === request) return request;

@@ -4,7 +4,6 @@ export { DialLog } from "./dial-log";
 export { awaitNames, awaitPeerResolvable } from "./dials";
 export {
   allows,
-  copyRequest,
   differenceProblem,
   goodMembers,
   type MemberChange,

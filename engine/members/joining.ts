@@ -33,6 +33,7 @@ export async function addLearner(
     });
   const url = peerUrl(cluster.spec, ordinal, peerScheme(stageOf(found.workload.templateAnnotations) ?? PLAIN));
   await cluster.askAny(own, (address) => etcd.addLearner(address, url, CALL_DEADLINE_MS));
+  forgetComparisons(cluster);
   return undefined;
 }
 
@@ -67,7 +68,6 @@ export async function promote(
     (await health.problem()) ?? (await lagOf(cluster, ordinal, found)) ?? (await dataProblem(health, change));
   if (problem) return problem;
   health.forget();
-  forgetComparisons(cluster);
   const { id } = memberAt(cluster, ordinal, found.members)!;
   await cluster.askAny(others(found, ordinal), (address) => cluster.ports.etcd.promote(address, id, CALL_DEADLINE_MS));
   return undefined;

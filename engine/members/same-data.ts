@@ -35,7 +35,7 @@ export async function compareRecently(cluster: Cluster, pods: Compared[]): Promi
   return result;
 }
 
-/** Call this when a member has new data. On hosts, its pod keeps its uid. */
+/** Call this when a member gets new data. On hosts, its pod keeps its uid. */
 export function forgetComparisons({ ports }: Cluster): void {
   comparisons.delete(ports);
 }

@@ -16,7 +16,6 @@ import {
 import {
   addLearner,
   checkSameData,
-  copyRequest,
   HealthCheck,
   type MemberChange,
   type Members,
@@ -32,7 +31,7 @@ import {
 } from "../../members";
 import type { PlanStep, ReplacementStep } from "../../plan";
 import type { ConditionType, Member } from "../../ports";
-import { changeLedger, readLedger, requestText, withEarlier } from "../../requests";
+import { changeLedger, withEarlier } from "../../requests";
 import { HostSlot } from "./host-slot";
 import { PodSlot } from "./pod-slot";
 import { recordReplacement } from "./replacement-proof";
@@ -236,10 +235,13 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
     if (source === undefined) return;
     const groups = await checkSameData(this.health(look), this.change);
     if (typeof groups === "string" || !oddMembers(groups, source).includes(look.leader ?? "")) return;
-    const { entries } = await readLedger(cluster, look.workload);
+    // The learner now counts as the old member, so that no later update promotes it.
+    const formerId = memberAt(cluster, this.ordinal, look.members)!.id;
+    const { formerClaim } = await this.slot.describe({ ...look, cluster });
+    await recordReplacement(cluster, { replacing: { ...this.replacement, formerId, formerClaim, proof: undefined } });
     throw new FatalError(
       "ETCD_DATA_CORRUPT",
-      `${look.leader} has become the leader, so ${name} may have copied its data instead of that of ${source}. To copy again, set ${requestText(copyRequest(name, source, entries))}`,
+      `${look.leader} has become the leader, so ${name} may have copied its data instead of that of ${source}. Run the update again, which starts the replacement over`,
     );
   }
 

@@ -10,6 +10,11 @@ export function damageData(world: World, name: string, hash = 1): void {
   damage.set(world.raft.members.find((member) => member.name === name)!, hash);
 }
 
+/** As after a replacement by hand. */
+export function repairData(world: World, name: string): void {
+  damage.delete(world.raft.members.find((member) => member.name === name)!);
+}
+
 /** The members whose data is damaged. */
 export function damagedMembers(world: World): string[] {
   return world.raft.members.flatMap((member) => (damage.has(member) ? [member.name] : [])).sort();

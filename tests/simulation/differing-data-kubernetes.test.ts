@@ -1,0 +1,170 @@
+import "./world/quick";
+import { Failure } from "../../engine/ports";
+import { plainSpec, Scenario, tlsSpec } from "./world";
+import { Stack } from "./world/data";
+import { SimulatedEtcd } from "./world/etcd-port";
+import { GitOpsStory } from "./world/gitops";
+import { damageData, damagedMembers, repairData } from "./world/hashes";
+
+/* A member whose data differs, in the operations that only Kubernetes has, and together with other faults. */
+
+afterEach(() => jest.restoreAllMocks());
+
+const idsOf = ({ raft }) => raft.members.map(({ id }) => id);
+const leaderOf = ({ raft }) => raft.leader.name;
+const followersOf = ({ raft }) => raft.members.filter((member) => member !== raft.leader).map(({ name }) => name);
+const differs = (name) => `the data of ${name} differs`;
+
+test.each([
+  ["grow", { replicas: 5 }],
+  ["move to another StorageClass", { storage: { class: "fast" } }],
+])("the cluster does not %s until the odd member is replaced", async (_, change) => {
+  const stack = await Stack.running();
+  const { world } = stack;
+  const metadata = { name: "fast" };
+  world.surroundings.set("StorageClass/fast", { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata });
+  const [ids, odd] = [idsOf(world), leaderOf(world)];
+  damageData(world, odd);
+  await expect(stack.preview(change)).rejects.toThrow(differs(odd));
+  expect([(await stack.up(change)).error, idsOf(world)]).toEqual([expect.stringContaining(differs(odd)), ids]);
+  stack.commits.pop();
+  await stack.succeed({ replace: odd });
+  expect((await stack.succeed(change)).recorded).not.toEqual([]);
+  expect(damagedMembers(world)).toEqual([]);
+});
+
+test("no member joins or leaves a migration while one differs", async () => {
+  const moving = (removeOld) => plainSpec(3, { migrate: { statefulSet: "old", ...(removeOld && { removeOld }) } });
+  for (const removeOld of [false, true]) {
+    const scenario = new Scenario(moving(false), { old: 3 });
+    const { world } = scenario;
+    world.timeline.advance(30_000);
+    if (removeOld) await scenario.once(moving(false));
+    const [ids, odd] = [idsOf(world), removeOld ? "db-1" : "old-1"];
+    damageData(world, odd);
+    await expect(scenario.once(moving(removeOld))).rejects.toThrow(differs(odd));
+    expect(idsOf(world)).toEqual(ids);
+    if (removeOld) await scenario.once(plainSpec(3, { migrate: moving(true).migrate, rollout: { replace: odd } }));
+    else {
+      repairData(world, odd);
+      await scenario.once(moving(true));
+    }
+    expect([damagedMembers(world), idsOf(world).length]).toEqual([[], 3]);
+  }
+});
+
+test("a learner is not promoted if the leader's data went bad while its stage was in review", async () => {
+  const story = await GitOpsStory.running({}, { pipeline: "argo" });
+  const { world } = story;
+  const odd = leaderOf(world);
+  story.rejects = () => {
+    if (world.raft.members.length === 4) damageData(world, odd);
+    return false;
+  };
+  await expect(story.update({ replicas: 4 })).rejects.toThrow(differs(odd));
+  expect(world.raft.voters).toHaveLength(3);
+  story.rejects = () => false;
+  await expect(story.update({})).rejects.toThrow(`rollout.replace: ${odd}`);
+  await story.update({ rollout: { replace: odd } });
+  expect([damagedMembers(world), idsOf(world).length]).toEqual([[], 3]);
+});
+
+test("a lost member is rebuilt from the one that the user chooses, if the other two differ", async () => {
+  const stack = await Stack.running();
+  const { world } = stack;
+  const [odd, good, lost] = [leaderOf(world), ...followersOf(world)];
+  damageData(world, odd);
+  stack.harm("lost", Number(lost.at(-1)));
+  const { error } = await stack.up({ replace: lost });
+  expect(error).toContain(`To keep the data of ${good}, set etcd:rollout.replace: ${lost}/from-${good}.`);
+  await stack.succeed({ replace: `${lost}/from-${good}` });
+  expect(damagedMembers(world)).toEqual([odd]);
+  await stack.succeed({ replace: odd });
+  expect(damagedMembers(world)).toEqual([]);
+});
+
+test("a new member that may have copied from another than the chosen one starts over", async () => {
+  const stack = await Stack.running();
+  const { world } = stack;
+  const [good, odd, replaced] = [leaderOf(world), ...followersOf(world)];
+  damageData(world, odd, 1);
+  damageData(world, replaced, 2);
+  const { addLearner } = SimulatedEtcd.prototype;
+  jest.spyOn(SimulatedEtcd.prototype, "addLearner").mockImplementationOnce(function (...call) {
+    world.raft.moveLeader(world.raft.members.find(({ name }) => name === odd));
+    return addLearner.apply(this, call);
+  });
+  expect((await stack.up({ replace: `${replaced}/from-${good}` })).error).toContain("Run the update again");
+  world.raft.moveLeader(world.raft.members.find(({ name }) => name === good));
+  await stack.succeed();
+  expect([damagedMembers(world), world.raft.voters.length]).toEqual([[odd], 3]);
+});
+
+test("a replacement stops if the leader's data goes bad during the copy, and starts over from the chosen member", async () => {
+  const stack = await Stack.running();
+  const { world } = stack;
+  const [odd, good, replaced] = [leaderOf(world), ...followersOf(world)];
+  const { addLearner } = SimulatedEtcd.prototype;
+  jest.spyOn(SimulatedEtcd.prototype, "addLearner").mockImplementationOnce(function (...call) {
+    damageData(world, odd);
+    return addLearner.apply(this, call);
+  });
+  expect((await stack.up({ replace: replaced })).error).toContain(`${replaced}/from-${good}`);
+  await stack.succeed({ replace: `${replaced}/from-${good}` });
+  expect([damagedMembers(world), world.raft.voters.length]).toEqual([[odd], 3]);
+});
+
+test("two odd members of five are replaced in turn, and neither is copied from", async () => {
+  const stack = await Stack.running({ replicas: 5 });
+  const { world } = stack;
+  const [second, first] = [leaderOf(world), followersOf(world)[0]];
+  for (const name of [first, second]) damageData(world, name);
+  await stack.succeed({ replace: first });
+  expect(damagedMembers(world)).toEqual([second]);
+  await stack.succeed({ replace: second });
+  expect(damagedMembers(world)).toEqual([]);
+});
+
+test("a restore is a way out if all members differ", async () => {
+  const stack = await Stack.running();
+  const restore = stack.snapshot();
+  for (const ordinal of [0, 1, 2]) damageData(stack.world, `db-${ordinal}`, ordinal + 1);
+  await stack.succeed({ restore });
+  expect(damagedMembers(stack.world)).toEqual([]);
+  await stack.verifyHealthy();
+});
+
+test("members that cannot be compared keep their data, and fail the scheduled job", async () => {
+  const story = await GitOpsStory.running();
+  const ids = idsOf(story.world);
+  jest.spyOn(SimulatedEtcd.prototype, "hash").mockRejectedValue(new Failure("no-answer", "too slow"));
+  for (const config of [{}, { rollout: { replace: "db-1" } }, { replicas: 1 }])
+    await expect(story.update(config)).rejects.toThrow("could not be compared: too slow");
+  expect(idsOf(story.world)).toEqual(ids);
+});
+
+test("a member that cannot hash its data can be replaced", async () => {
+  const stack = await Stack.running();
+  const [broken] = stack.world.raft.members;
+  const { hash } = SimulatedEtcd.prototype;
+  jest.spyOn(SimulatedEtcd.prototype, "hash").mockImplementation(async function (address, ...rest) {
+    if (address.pod === broken.name && stack.world.raft.members.includes(broken))
+      throw new Failure("no-answer", "hangs");
+    return hash.call(this, address, ...rest);
+  });
+  await stack.succeed({ replace: broken.name });
+  expect(idsOf(stack.world)).not.toContain(broken.id);
+});
+
+test.each([
+  [["db-0"], /db-1\.db-pods/, false],
+  [["db-0", "db-1"], /db-0\.db-pods/, true],
+])("the snapshot before an update displaces no good one if %j differ", async (odd, source, isKept) => {
+  const saved = { backup: { schedule: "0 3 * * *", before: true, retention: { count: 2 } } };
+  const scenario = await Scenario.settled(plainSpec(3, saved));
+  for (const [index, name] of odd.entries()) damageData(scenario.world, name, index + 1);
+  await scenario.once(tlsSpec(3, saved));
+  const job = JSON.stringify(scenario.world.jobs.before);
+  expect(job).toMatch(source);
+  expect([job.includes("-unconfirmed.db"), job.includes("$old")]).toEqual([isKept, !isKept]);
+});

@@ -18,7 +18,6 @@ const REACH_CLIENTS: PlanStep["kind"][] = [
   "remove",
   "reissue",
   "restore-certificate",
-  "write-secrets",
   "install-certificate",
   "release-server",
   "await-certificates",

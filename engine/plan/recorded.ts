@@ -238,8 +238,6 @@ function singleWords(step: SingleStep): string {
       return `copy Secret ${step.from} to ${step.secret}, unless that exists`;
     case "renew-secret":
       return `renew Secret ${step.secret}, which members still mount, from ${step.from}`;
-    case "write-secrets":
-      return `write the new certificates into the Secrets ${step.secrets.join(", ")}`;
     case "restore-metadata":
       return `restore the labels and annotations of ${step.object.kind} ${step.object.name}`;
     case "mend-ca-files":

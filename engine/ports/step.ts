@@ -133,7 +133,6 @@ type TlsStep =
   | { kind: "reissue" | "restore-certificate"; certificate: string }
   | { kind: "hold-server" | "release-server" | "restore-held" | "drop-held" | "issue-temporary"; secret: string }
   | { kind: "copy-secret" | "renew-secret"; secret: string; from: string }
-  | { kind: "write-secrets"; secrets: string[] }
   | { kind: "restore-metadata"; object: { kind: string; name: string } }
   | { kind: "restart-application"; application: string }
   | {

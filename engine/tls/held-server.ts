@@ -8,7 +8,7 @@ import {
 } from "../../config";
 import { holdsServer, type MemberTls } from "../../manifests";
 import type { KubeAction, Update } from "../action";
-import { declaredWorkloads, readApplications, readsOurFiles } from "../applications";
+import { readApplications, readsOurFiles } from "../applications";
 import { earlierSecrets } from "../certificates";
 import { assertSecretPermissions } from "../checks";
 import { type Cluster, FatalError, isOnKubernetes, type Observation } from "../cluster";
@@ -43,21 +43,8 @@ export const mustHold: KubeAction<Trust, boolean | undefined> = {
   needsKubernetes: true,
   keepsState: true,
   sharesReads: true,
-  // The plan for GitOps ignores `tls.pauseCAChange`.
   readOnly: "plan",
   plan: async (planning, finalCas) => ({ result: await hasWaitingClients(planning, finalCas) }),
-
-  async assume(planning, finalCas) {
-    const {
-      previous,
-      request: { spec },
-    } = planning;
-    const { bundle } = await planning.live();
-    // The server certificate cannot be read here. A CA that is merely added to `tls.trustedCAs` replaces nothing.
-    const replaces = casNotIn(bundle, finalCas).length > 0 || classify(previous, spec).issuerChanged;
-    return { result: declaredWorkloads(spec).length > 0 && casNotIn(finalCas, bundle).length > 0 && replaces };
-  },
-
   run: hasWaitingClients,
 };
 

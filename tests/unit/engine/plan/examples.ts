@@ -42,7 +42,6 @@ export const STEPS = [
     secret: "new",
     from: "old",
   }),
-  ...each("write-secrets", { secrets: ["a", "b"] }),
   ...each("restore-metadata", { object: { kind: "Secret", name: "a" } }),
   ...each("restart-application", { application: "Deployment/shop" }),
   ...each("await-certificates await-serving renew-held mend-ca-files delete-probes delete-secrets take-snapshot"),

@@ -131,6 +131,7 @@ describe("history is not compacted unasked", () => {
   test("when somebody has deleted the workload", async () => {
     const scenario = await Scenario.settled(plainSpec(3, retaining(0)));
     scenario.world.data.matters = true;
+    scenario.world.surroundings.set("Service/db", { apiVersion: "v1", kind: "Service", metadata: { name: "db" } });
     scenario.world.workload = undefined;
     scenario.world.timeline.advance(60_000);
     await expect(scenario.once(plainSpec())).rejects.toThrow(REFUSAL);

@@ -23,8 +23,10 @@ export function readerFlags(name: string, { dataDir, address, portOffset }: Omit
   return [
     `--name=${name}`,
     `--data-dir=${dataDir}`,
-    "--listen-client-urls=",
-    "--listen-peer-urls=",
+    // etcd needs these listeners. They are sockets in its working directory, which nobody else can reach.
+    "--listen-client-urls=unix://client:0",
+    "--advertise-client-urls=unix://client:0",
+    "--listen-peer-urls=unix://peer:0",
     `--listen-metrics-urls=http://${address}:${METRICS_PORT + portOffset}`,
     // Otherwise it would create a cluster on an empty volume.
     "--initial-cluster-state=existing",
@@ -43,9 +45,11 @@ export function readerFlags(name: string, { dataDir, address, portOffset }: Omit
 
 export function readerPod(spec: MemberSpec, { name, claim }: StoppedVolume): PodParts {
   const args = readerFlags(name, { dataDir: DATA_PATH, address: "127.0.0.1", portOffset: 0 });
+  const sockets = { name: "sockets", mountPath: "/sockets" };
+  const fields = { args, workingDir: sockets.mountPath, volumeMounts: [DATA_MOUNT, sockets] };
   return {
-    containers: [etcdContainer(spec, "etcd", "etcd", { args, volumeMounts: [DATA_MOUNT] })],
-    volumes: [claimVolume(DATA_VOLUME, claim)],
+    containers: [etcdContainer(spec, "etcd", "etcd", fields)],
+    volumes: [claimVolume(DATA_VOLUME, claim), { name: sockets.name, emptyDir: {} }],
   };
 }
 

@@ -6,12 +6,14 @@ export {
   type Place,
   type Restore,
   type Staged,
+  stampOf,
   withCalledOff,
   withConfigs,
   withEarlier,
   withEntry,
   withUnsettled,
 } from "./ledger";
+export { comparePositions, compareRevisions, type Position, positionOf } from "./position";
 export {
   anew,
   DESTRUCTIVE,

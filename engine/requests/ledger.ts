@@ -1,4 +1,6 @@
 import type { EtcdSpec, HostSpec } from "../../config";
+import type { LiveWorkload } from "../ports";
+import type { Position } from "./position";
 import { isSame, type Request, type RequestKind, requestOf } from "./request";
 
 /** A request that was run or declined. */
@@ -9,6 +11,8 @@ export interface Entry extends Request {
   withdrawn?: true | undefined;
   /** The snapshot of the data that the request replaced. */
   saved?: string | undefined;
+  /** The PVC with that snapshot, if it is not with the others. */
+  savedIn?: string | undefined;
 }
 
 /** Data that has passed a test restore, on a dedicated volume. */
@@ -19,6 +23,8 @@ export interface Staged {
   image: string;
   /** Only on hosts: the host that has the copy. */
   host?: string | undefined;
+  /** Only for a recovery: the position of the member before its data was copied. Absent if it is unknown. */
+  holds?: Position | undefined;
 }
 
 /** An unfinished restore or recovery. */
@@ -39,8 +45,26 @@ export interface Restore {
   first?: string | undefined;
   /** The snapshot of the data that is replaced. */
   saved?: string | undefined;
+  savedIn?: string | undefined;
+  /** A position that the snapshot `saved` is known to include. */
+  holds?: Position | undefined;
+  /** A member whose volume has log entries beyond that, which are saved once the first member serves. */
+  saveFrom?: string | undefined;
+  /** The etcd image that opens the data of the stopped members. */
+  image?: string | undefined;
+  /** The members that the CORRUPT alarm named when a recovery stopped them. */
+  corrupt?: string[] | undefined;
+  /**
+   * The members whose volumes were found to have no write that the new data and the snapshot lack. This holds only while
+   * the workload has the stamp `at`, because scaling it starts them again.
+   */
+  cleared?: { members: string[]; at: string } | undefined;
   /** Whether clients were found to have written to the restored data. */
   served?: true | undefined;
+}
+
+export function stampOf({ uid, generation }: LiveWorkload): string {
+  return `${uid}/${generation}`;
 }
 
 /**

@@ -32,11 +32,13 @@ export function trialFiles(hosts: HostsSpec, place: TrialPlace, clientCa: string
 /** A reader takes the place of the trial, and runs on the data of the host's stopped member. */
 export function readerUnit(hosts: HostsSpec, host: HostSpec): HostFile {
   const place = { dataDir: hosts.dataDir, address: metricsAddress(host), portOffset: TRIAL_PORT_OFFSET };
-  return trialUnit(hosts, readerFlags(host.name, place));
+  const sockets = `${hosts.service}-trial`;
+  const settings = [`RuntimeDirectory=${sockets}`, "RuntimeDirectoryMode=0700", `WorkingDirectory=/run/${sockets}`];
+  return trialUnit(hosts, readerFlags(host.name, place), settings);
 }
 
 /** The unit is not restarted after a failure or at boot. */
-function trialUnit(hosts: HostsSpec, flags: string[]): HostFile {
+function trialUnit(hosts: HostsSpec, flags: string[], settings: string[] = []): HostFile {
   const unit = [
     "[Unit]",
     `Description=trial of data for ${hosts.service}.service`,
@@ -46,6 +48,7 @@ function trialUnit(hosts: HostsSpec, flags: string[]): HostFile {
     "Environment=GOTRACEBACK=none",
     `ExecStart=${[hosts.binary, ...flags].join(" ")}`,
     "NoNewPrivileges=true",
+    ...settings,
   ];
   return { path: `/etc/systemd/system/${trialService(hosts)}`, ...OF_ROOT, content: unit.join("\n") };
 }

@@ -1,5 +1,6 @@
 import "./world/quick";
 import { ledgerName } from "../../config";
+import { Clearance } from "../../engine/operations/restore/clearance";
 import { Proof } from "../../engine/operations/restore/proof";
 import { DataRestore } from "../../engine/operations/restore/restore";
 import { NO_REQUEST, Stack } from "./world/data";
@@ -12,10 +13,14 @@ beforeEach(async () => {
 });
 afterEach(() => jest.restoreAllMocks());
 
+const readNoVolumes = () =>
+  jest.spyOn(Clearance.prototype as unknown as { read(): Promise<[]> }, "read").mockResolvedValue([]);
+
 const forgetLedger = (): boolean => stack.world.configMaps.delete(ledgerName(stack.world.spec));
 
 test("a recovery that does not read the other volumes deletes the newest copy", async () => {
   jest.spyOn(Proof.prototype, "compare").mockResolvedValue();
+  readNoVolumes();
   stack.harm("stalled", 1);
   stack.harm("stalled", 0, 2);
   await stack.up({ recover: "db-1" });
@@ -24,6 +29,12 @@ test("a recovery that does not read the other volumes deletes the newest copy", 
 
 test("so does a restore that only says that it has saved the data", async () => {
   jest.spyOn(DataRestore.prototype as unknown as { save(): Promise<string> }, "save").mockResolvedValue("saved.db");
+  await stack.up({ restore: stack.snapshot() });
+  expect(() => stack.verify()).toThrow(/the newest good copy of the data is deleted/);
+});
+
+test("so does a restore that saves the data only before the members stop", async () => {
+  readNoVolumes();
   await stack.up({ restore: stack.snapshot() });
   expect(() => stack.verify()).toThrow(/the newest good copy of the data is deleted/);
 });

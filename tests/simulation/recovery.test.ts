@@ -38,7 +38,7 @@ describe("a cluster continues with the data of the member that is left", () => {
     ];
     expect(planned.filter((step) => step.startsWith("recover:"))).toEqual(steps.map((step) => `recover: ${step}`));
     expect(recorded).toEqual(planned);
-    expect(preview.notes.join("\n")).toMatch(/writes that only other members have are lost/);
+    expect(preview.notes.join("\n")).toMatch(/writes that only lost members had are lost/);
     expect(scenario.world.volumes.dataOf("db-recovery")).toBeUndefined();
     scenario.checkReached(spec);
     await scenario.checkQuiet(spec);

@@ -36,7 +36,7 @@ describe("a snapshot replaces the data of a running cluster", () => {
     const { planned, recorded, preview } = await scenario.once(spec);
     expect(dataSteps(planned)).toEqual([...steps(), ...[1, 2].flatMap((ordinal) => added(`db-${ordinal}`))]);
     expect(recorded).toEqual(planned);
-    expect(preview.notes.join("\n")).toMatch(/writes after the current data was saved are lost/);
+    expect(preview.notes.join("\n")).toMatch(/the current data is kept as a snapshot/);
     expect(scenario.world.jobs.restored).toBe(SNAPSHOT);
     expect(scenario.world.raft.members.some(({ id }) => former.includes(id))).toBe(false);
     scenario.checkReached(spec);

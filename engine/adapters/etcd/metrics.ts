@@ -9,6 +9,9 @@ const CLUSTER_VERSION = /^etcd_cluster_version\{cluster_version="([\d.]+)"\} 1$/
 const IS_LEADER = /^etcd_server_is_leader 1$/m;
 const HAS_LEADER = /^etcd_server_has_leader ([01])$/m;
 const APPLIED = /^etcd_server_proposals_applied_total (\S+)$/m;
+const COMMITTED = /^etcd_server_proposals_committed_total (\S+)$/m;
+const PENDING = /^etcd_server_proposals_pending (\S+)$/m;
+const AUTH_REVISION = /^etcd_debugging_auth_revision (\S+)$/m;
 const REVISION = /^etcd_debugging_mvcc_current_revision (\S+)$/m;
 const SNAPSHOTS = /^etcd_snap_fsync_duration_seconds_count (\d+)$/m;
 const QUOTA = /^etcd_server_quota_backend_bytes (\S+)$/m;
@@ -38,7 +41,10 @@ export function publicStatusIn(metrics: string, health: string): Omit<PublicStat
     version: SERVER_VERSION.exec(metrics)?.[1],
     alarm: ALARM.exec(health)?.[1],
     applied: Number(APPLIED.exec(metrics)?.[1] ?? 0),
+    committed: Number(COMMITTED.exec(metrics)?.[1] ?? 0),
+    pending: Number(PENDING.exec(metrics)?.[1] ?? 0),
     revision: Number(REVISION.exec(metrics)?.[1] ?? 0),
+    authRevision: Number(AUTH_REVISION.exec(metrics)?.[1] ?? 0),
     activity: ACTIVITIES.find(([, metric]) => metric.test(metrics))?.[0],
   };
 }

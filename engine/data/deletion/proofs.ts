@@ -2,7 +2,7 @@ import { memberName, recoveryClaimNames, withoutToken } from "../../../config";
 import { DATA_VOLUME, isProbe, labels } from "../../../manifests";
 import { type Cluster, contains, FatalError, ordinalOf, readReplacement } from "../../cluster";
 import type { HostFacts } from "../../ports";
-import { isPastReturn, readLedger } from "../../requests";
+import { isPastReturn, readLedger, stampOf } from "../../requests";
 import { isUnbound } from "../claim";
 import { holdsOnlyMemberData, isEmpty, readVolumes } from "../content";
 import { foreignClaims, hasOwnLabels, isFilled, isForeign } from "../ownership";
@@ -106,11 +106,14 @@ export async function proveGivenUp(
   if (!isPastReturn(restoring)) return "the ledger has no restore that replaces the data";
   // The first member's data is deleted to make way for the restored data. The others' data is deleted only after that is
   // written.
-  const { phase, first = memberName(spec, 0) } = restoring!;
+  const { phase, cleared, first = memberName(spec, 0) } = restoring!;
   const needed = names.find((name) => (name === first) === (phase === "written"));
   if (needed) return `the restore still needs the data of ${needed}`;
   const running = pods.find(({ name }) => names.includes(name));
-  return running && `${running.name} has not stopped`;
+  if (running) return `${running.name} has not stopped`;
+  const isCurrent = workload !== undefined && cleared?.at === stampOf(workload);
+  const unread = names.find((name) => !isCurrent || !cleared?.members.includes(name));
+  return unread && `the data of ${unread} has not been read since it last could run. Run the update again`;
 }
 
 /** Whether the log on this host names a cluster that no other host has. */

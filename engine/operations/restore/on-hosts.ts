@@ -74,6 +74,31 @@ export const ON_HOSTS: RestoreTarget<HostsPorts> = {
   startTrial: startHostTrial,
   endTrial: (cluster) => endTrials(cluster, [SCRATCH]),
 
+  async awaitStopped(cluster, volumes) {
+    const pods = await cluster.retry("the hosts to answer", () => cluster.allPods());
+    const units = volumes.map(({ name }) => name).filter((name) => pods.some((pod) => pod.name === name));
+    if (units.length > 0) await stopUnits(cluster, units);
+  },
+
+  startReader: (cluster, { name }) => untilAnswered(cluster, cluster.ports.snapshots.startReader(name)),
+
+  async readerOf({ ports: { snapshots } }, { name }) {
+    const exit = await snapshots.trialExit(name);
+    return exit ? { exit } : { pod: snapshots.trialPod(name) };
+  },
+
+  async save(cluster, [source], saved) {
+    const what = "saving the last writes";
+    const saving = cluster.ports.snapshots.saveData(source!.name, cluster.spec.backup!.directory!, saved);
+    await untilAnswered(cluster, saving, what).catch((error) => {
+      throw new FatalError(
+        "ETCD_SNAPSHOT_FAILED",
+        `${what} has failed: ${expected(error, "no-answer", "other").message}`,
+      );
+    });
+    return { saved };
+  },
+
   async deleteClaims(cluster, names) {
     const { spec } = cluster;
     const hosts = namesOf(cluster).filter((_, ordinal) => names.includes(claimName(spec, ordinal)));

@@ -1,12 +1,29 @@
 import { randomUUID } from "node:crypto";
-import { mostData, recoveryClaimNames, restoreJobName } from "../../../config";
-import { PLAIN, peerScheme, renderTrialJob, renderWriteJob, SNAPSHOT_FOR, stageOf } from "../../../manifests";
+import { memberName, mostData, readerJobName, recoveryClaimNames, restoreJobName } from "../../../config";
+import {
+  PLAIN,
+  peerScheme,
+  renderReaderJob,
+  renderTrialJob,
+  renderWriteJob,
+  SNAPSHOT_FOR,
+  stageOf,
+} from "../../../manifests";
 import { checkRestoreSource } from "../../checks";
-import { claimFromTemplate, FatalError, type KubeCluster, templateStorage } from "../../cluster";
+import { FatalError, type KubeCluster, MOST_MEMBERS } from "../../cluster";
 import { claimName, classProblems, deleteData, foreignClaims, hasOwnLabels, isForeign, releaseClaim } from "../../data";
 import type { KubePorts } from "../../ports";
-import { awaitJob, failureOf, isRunning, lastExit, ownPods, readJob, removeJob, runJob } from "../snapshot";
-import { deleteWorkload, requireWorkload, scale, startFirst, stopMembers } from "./restore-workload";
+import { awaitJob, failureOf, holdUp, isRunning, lastExit, ownPods, readJob, removeJob, runJob } from "../snapshot";
+import {
+  awaitNoPods,
+  createClaim,
+  deleteWorkload,
+  requireWorkload,
+  scale,
+  startFirst,
+  stopMembers,
+} from "./restore-workload";
+import { saveVolume } from "./save-volume";
 import type { RestoreTarget, Trial, TrialTask } from "./target";
 import { errorOf, meetTrial, notStarted, trialClient } from "./trial";
 
@@ -55,7 +72,27 @@ export const ON_KUBERNETES: RestoreTarget<KubePorts> = {
     `If its data is lost for good, discard it (kubectl -n ${namespace} delete pvc ${claim} --wait=false; kubectl -n ${namespace} delete pod ${name} --force)`,
 
   startTrial: startTrialJob,
-  endTrial: (cluster) => removeJob(cluster, restoreJobName(cluster.spec)),
+  endTrial: removeJobs,
+
+  awaitStopped: (cluster, volumes) =>
+    awaitNoPods(
+      cluster,
+      volumes.map(({ name }) => name),
+    ),
+
+  startReader: async ({ ports, spec }, volume) => void (await ports.kube.apply(renderReaderJob(spec, volume))),
+
+  async readerOf(cluster, { name }) {
+    const job = await readJob(cluster, readerJobName(name));
+    if (!job) return "its Job is gone";
+    const pods = await ownPods(cluster, job);
+    const [exit, running] = [lastExit(pods), pods.find(isRunning)];
+    if (exit) return { exit };
+    if (running) return { pod: running.metadata.name };
+    return failureOf(job) ?? (await holdUp(cluster, job))?.text ?? "its pod has not started";
+  },
+
+  save: saveVolume,
   createClaim,
   deleteClaims,
   stop: stopMembers,
@@ -83,10 +120,17 @@ async function startTrialJob(cluster: KubeCluster, task: TrialTask): Promise<Tri
   return awaitJob(cluster, name, "the test restore", look, mostData(spec));
 }
 
+/** A reader that an interrupted update has left would also keep its member from opening the database. */
+async function removeJobs(cluster: KubeCluster): Promise<void> {
+  const { spec } = cluster;
+  const readers = Array.from({ length: MOST_MEMBERS }, (_, ordinal) => readerJobName(memberName(spec, ordinal)));
+  await removeJob(cluster, restoreJobName(spec), ...readers);
+}
+
 /** Deletes PVCs and waits until they are gone. A Job's pod blocks the deletion of its PVCs even after it has finished. */
 export async function deleteClaims(cluster: KubeCluster, names: string[]): Promise<void> {
   const { spec } = cluster;
-  await removeJob(cluster, restoreJobName(spec));
+  await removeJobs(cluster);
   for (const name of names) {
     await cluster.wait("ETCD_DELETION_BLOCKED", `${CLAIM} ${name} to be deleted`, async () => {
       const claim = await cluster.get("v1", CLAIM, name);
@@ -96,17 +140,6 @@ export async function deleteClaims(cluster: KubeCluster, names: string[]): Promi
       return (await deleteData({ reason, cluster, claims: [claim] })) ?? "a pod still uses it";
     });
   }
-}
-
-/** Creates a PVC from the spec, because the volume claim template still has the original size. Returns its uid. */
-export function createClaim(cluster: KubeCluster, name: string): Promise<string> {
-  return cluster.retry(`${CLAIM} ${name} to be created`, async () => {
-    const workload = await requireWorkload(cluster);
-    const { size, className = templateStorage(workload)?.className } = cluster.spec.storage;
-    const made = await cluster.get("v1", CLAIM, name);
-    const claim = made ?? (await cluster.ports.kube.create(claimFromTemplate(workload, name, { size, className })));
-    return claim.metadata.uid!;
-  });
 }
 
 /** Writes the data from the `from` PVC to a new volume for the first member, and raises its revision by `bump`. */

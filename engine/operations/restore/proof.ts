@@ -10,7 +10,7 @@ import {
 import type { TrialSource } from "../../../manifests";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, failedStep, type Observation } from "../../cluster";
 import { isFailure } from "../../ports";
-import { changeLedger, dataRequest, type Ledger, requestProblem, type Staged } from "../../requests";
+import { changeLedger, dataRequest, type Ledger, positionOf, requestProblem, type Staged } from "../../requests";
 import { restoreAccounts } from "../../users";
 import { makeFit } from "./fit";
 import { hasLeader, insteadOf } from "./recovery-problems";
@@ -39,9 +39,8 @@ export class Proof {
   }
 
   /** Restores the data to a dedicated volume, and adjusts it to the config. `changes` lists the adjustments. */
-  async stage(): Promise<{ staged: Staged; changes: string[] }> {
-    const { cluster, state } = this;
-    const into = recoveryClaimNames(cluster.spec).find((name) => name !== state.restore.staged?.claim)!;
+  async stage(into = this.spareClaim): Promise<{ staged: Staged; changes: string[] }> {
+    const { cluster } = this;
     const from = await cluster.retry("the source of the data", () => this.source());
     const current = { wasOn: await this.hasAuthentication(), deleted: this.ledger.deletedUsers ?? [] };
     await this.site.deleteClaims(cluster, [into]);
@@ -55,12 +54,27 @@ export class Proof {
         revision: String(trial.revision),
         image: programOf(cluster.spec),
         host: trial.host,
+        holds: this.copied,
       };
       return { staged, changes: [...alarms.map((alarm) => `disarmed its ${alarm} alarm`), ...users] };
     }).catch((error: Error) => {
       if (!(error instanceof UnusableData) || !this.named) throw error;
       throw this.failure(error.message, `Name another member. ${this.site.givingUp(cluster, this.named)}`);
     });
+  }
+
+  private get spareClaim(): string {
+    return recoveryClaimNames(this.cluster.spec).find((name) => name !== this.state.restore.staged?.claim)!;
+  }
+
+  /** etcd writes what it has applied to its database within 100 ms, unless a flag says otherwise. */
+  private get copied(): Staged["holds"] {
+    const { named, state, cluster } = this;
+    if (isOnlyStaged(state)) return state.restore.staged!.holds;
+    const { extraArgs, extraEnv } = cluster.spec;
+    const isDelayed =
+      "backend-batch-interval" in extraArgs || extraEnv.some(({ name }) => name === "ETCD_BACKEND_BATCH_INTERVAL");
+    return named?.publicStatus && !isDelayed ? positionOf(named.publicStatus) : undefined;
   }
 
   /** The member that `rollout.recover` names. */
@@ -82,9 +96,10 @@ export class Proof {
     const { volume, s3, remote, image, restore } = backup;
     // A snapshot saved before a restore is read from this cluster's storage, so rolling back takes one line even if
     // `from` is set.
-    const isOwn = [state.restore, ...ledger.entries].some(({ saved }) => saved === snapshot);
+    const keeper = [state.restore, ...ledger.entries].find(({ saved }) => saved === snapshot);
+    if (keeper?.savedIn) return { snapshot, place: { claim: keeper.savedIn, image } };
     const own = volume ? { claim: backupClaimName(cluster.spec), image } : { s3, remote, image };
-    return { snapshot, place: isOwn ? own : (restore?.from ?? own) };
+    return { snapshot, place: keeper ? own : (restore?.from ?? own) };
   }
 
   private async hasAuthentication(): Promise<boolean> {

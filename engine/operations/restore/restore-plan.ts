@@ -76,8 +76,10 @@ function notesFor({ restore, goal, first, answers, serves }: RestoreState, spec:
   const note = `${from}: once the members stop, clients fail until ${memberName(spec, first)} serves it`;
   if (goal === saved) return [`${note}; this is the data from before the restore that was not completed`];
   if (phase !== undefined) return [note];
-  if (!isSnapshot(goal)) return [`${note}; writes that only other members have are lost`];
-  return [`${note}; ${answers ? "writes after the current data was saved are lost" : "the current data is lost"}`];
+  if (!isSnapshot(goal)) return [`${note}; writes that only lost members had are lost`];
+  if (!answers) return [`${note}; the current data is lost`];
+  const lost = "writes after the current data was saved are lost";
+  return [`${note}; ${spec.backup?.restore?.discard ? lost : "the current data is kept as a snapshot"}`];
 }
 
 /**

@@ -3,9 +3,11 @@ import { type KubeObject, OWNER, PLAIN, stageOf, TEMPLATE_HASH, TRUST_REVISION }
 import { awaitSharedFields } from "../../checks";
 import {
   type Cluster,
+  claimFromTemplate,
   type KubeCluster,
   type KubeObservation,
   type Observation,
+  templateStorage,
   watchingMemberProgress,
   withTemplateStorage,
   writeReplacement,
@@ -38,8 +40,13 @@ export async function scale(cluster: KubeCluster, wanted?: number): Promise<void
 
 export async function stopMembers(cluster: KubeCluster): Promise<void> {
   await scale(cluster, 0);
-  await cluster.wait("ETCD_DELETION_BLOCKED", "the members to stop", async () => {
-    const names = (await cluster.allPods()).map(({ name }) => name);
+  await awaitNoPods(cluster);
+}
+
+/** `among`: the members to wait for. Default: all. */
+export function awaitNoPods(cluster: KubeCluster, among?: string[]): Promise<void> {
+  return cluster.wait("ETCD_DELETION_BLOCKED", "the members to stop", async () => {
+    const names = (await cluster.allPods()).map(({ name }) => name).filter((name) => among?.includes(name) ?? true);
     if (names.length === 0) return { done: undefined };
     // Kubernetes keeps waiting for an unresponsive node, because it cannot know that the node is gone for good.
     return `pod ${names.join(", ")} is still there. If its node is gone for good: \`kubectl -n ${cluster.spec.namespace} delete pod ${names.join(" ")} --force\``;
@@ -109,5 +116,16 @@ export function deleteWorkload(cluster: KubeCluster): Promise<void> {
   return cluster.retry("the workload to be deleted", async () => {
     const deleted = await cluster.workload();
     if (deleted && !deleted.declared) await stopMember(cluster, { reason: "never-formed", deleted });
+  });
+}
+
+/** Creates a PVC from the spec, because the volume claim template still has the original size. Returns its uid. */
+export function createClaim(cluster: KubeCluster, name: string): Promise<string> {
+  return cluster.retry(`PersistentVolumeClaim ${name} to be created`, async () => {
+    const workload = await requireWorkload(cluster);
+    const { size, className = templateStorage(workload)?.className } = cluster.spec.storage;
+    const made = await cluster.get("v1", "PersistentVolumeClaim", name);
+    const claim = made ?? (await cluster.ports.kube.create(claimFromTemplate(workload, name, { size, className })));
+    return claim.metadata.uid!;
   });
 }

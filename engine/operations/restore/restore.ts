@@ -10,14 +10,17 @@ import {
   refuse,
   watchingMemberProgress,
 } from "../../cluster";
-import { claimName, claimNames } from "../../data";
+import { claimName } from "../../data";
 import { displayText, effectOf, type RestoreStep } from "../../plan";
 import { tolerate } from "../../ports";
 import {
   changeLedger,
+  comparePositions,
   dataRequest,
   isPastReturn,
   type Ledger,
+  type Position,
+  positionOf,
   type Request,
   type Restore,
   requestOf,
@@ -29,6 +32,7 @@ import {
   withUnsettled,
 } from "../../requests";
 import { keepData } from "../snapshot";
+import { Clearance, membersImage, type Restoring } from "./clearance";
 import { Proof } from "./proof";
 import { hasLeader } from "./recovery-problems";
 import { restoreProblems } from "./restore-case";
@@ -37,7 +41,6 @@ import { restoreSteps } from "./restore-steps";
 import { firstOf } from "./survivors";
 import type { RestoreTarget } from "./target";
 import { siteOf } from "./target-of";
-import { revisionOn } from "./trial";
 
 /** How long to wait for members that had no quorum when they were stopped. */
 const START_MS = 60_000;
@@ -46,28 +49,32 @@ const START_MS = 60_000;
  * Replaces the cluster's data with a snapshot or with one member's data. Each phase is written to the ledger before its
  * change is made, so that the next update can resume or roll back.
  */
-export class DataRestore {
+export class DataRestore implements Restoring {
   /** Uses the etcd version and the storage settings of the new config. */
   private readonly cluster: Cluster;
   private readonly site: RestoreTarget;
   private readonly proof: Proof;
-  private readonly goal: string;
+  private readonly clearance: Clearance;
+  readonly goal: string;
   /** Mirrors the record in the ledger. */
-  private restore: Restore;
+  restore: Restore;
   /** The goal's staged data. The ledger may name different data until the first member's volume is deleted. */
-  private staged: Staged | undefined;
+  staged: Staged | undefined;
+  /** Whether this update has read the volumes since the members stopped. */
+  private isCleared = false;
 
   constructor(
     /** The cluster before the restore. */
     private readonly observation: Observation,
     private readonly spec: EtcdSpec,
     private readonly state: RestoreState,
-    private ledger: Ledger,
+    public ledger: Ledger,
     private readonly journal: Journal,
   ) {
     this.cluster = observation.cluster.withSpec(spec);
     this.site = siteOf(this.cluster);
     this.proof = new Proof(observation, spec, state, ledger);
+    this.clearance = new Clearance(this.site, this.cluster, this);
     this.restore = state.restore;
     this.staged = state.restore.staged;
     this.goal = state.goal ?? state.restore.token;
@@ -123,9 +130,27 @@ export class DataRestore {
   }
 
   private async save(): Promise<string> {
+    const holds = await this.oldestPosition();
     const saved = await keepData(this.observation, this.spec);
-    await this.record({ saved });
+    await this.record({ saved, holds });
     return saved;
+  }
+
+  /** A snapshot may come from any ready member. Undefined if one of them does not answer. */
+  private async oldestPosition(): Promise<Position | undefined> {
+    const { cluster } = this.observation;
+    const ready = (await cluster.retry("the members' pods", () => cluster.allPods())).filter((pod) => pod.ready);
+    const all = await cluster.despiteOutage(() =>
+      Promise.all(ready.map((pod) => cluster.publicStatus(pod).catch(tolerate("no-answer")))),
+    );
+    return all.every((each) => each !== undefined) ? all.map(positionOf).sort(comparePositions)[0] : undefined;
+  }
+
+  /** The ledger must not call the copy verified while it is replaced. */
+  async copyAgain(holds: Position): Promise<void> {
+    const { claim } = this.staged!;
+    if (this.restore.staged?.claim === claim) await this.record({ staged: { ...this.restore.staged, image: "" } });
+    this.staged = { ...(await this.proof.stage(claim)).staged, holds };
   }
 
   private async stop(): Promise<void> {
@@ -137,15 +162,18 @@ export class DataRestore {
       );
       if (!isSnapshot(this.goal)) await this.proof.assertStillNeeded(this.staged!);
       const revision = highest(this.ledger.revision, ...publicStatus.map((each) => each?.revision));
-      await this.enter("stopped", { revision: String(revision) });
+      const corrupt = this.state.survivors.flatMap(({ name, isCorrupt }) => (isCorrupt ? [name] : []));
+      const image = membersImage(this.cluster, this.observation.workload);
+      const stopped = { phase: "stopped", token: this.goal, staged: this.staged, image, corrupt } as const;
+      await this.record(stopped, { revision: String(revision) });
     }
     await this.site.stop(cluster);
   }
 
   /** If the data was saved, the members were healthy, so they are expected to answer. */
-  private async resume(): Promise<void> {
+  private async resume(wereHealthy = this.restore.saved !== undefined): Promise<void> {
     const { cluster } = this.observation;
-    const wereHealthy = this.restore.saved !== undefined;
+    await this.site.endTrial(cluster);
     await this.site.run(cluster, this.restore.members, 0);
     const answer = async () => ({ done: await cluster.members(await cluster.allPods()) });
     await cluster
@@ -167,10 +195,9 @@ export class DataRestore {
 
   /** The first member may have served clients and stopped again between two updates. */
   private async checkUnused(): Promise<void> {
-    const { spec, restore, ledger } = this;
-    const reader = this.cluster.withSpec({ ...spec, image: restore.staged?.image || spec.image });
-    const revision = await revisionOn(this.site, reader, { claim: claimName(spec, this.first) });
-    if (revision === undefined || revision <= highest(ledger.revision)) return;
+    const { spec, restore } = this;
+    const revision = await this.clearance.checkUnused();
+    if (revision === undefined) return;
     await this.record({ served: true }, { revision: String(revision) });
     if (spec.backup?.restore?.discard && spec.backup.restore.snapshot === this.goal) return;
     await this.site.run(this.cluster, 1, this.first);
@@ -183,9 +210,11 @@ export class DataRestore {
   private async empty(): Promise<void> {
     const { cluster, spec, site, restore } = this;
     const first = this.staged?.host;
+    if (!this.isCleared) await this.clearance.forFirst(this.state.first, isPastReturn(restore) ? [this.first] : []);
+    this.isCleared = true;
     // An earlier attempt was restoring different data to another host.
     if (isPastReturn(restore) && restore.first !== first) {
-      await this.enter("emptied");
+      await this.record({ phase: "emptied", token: this.goal, staged: this.staged, served: undefined });
       await site.deleteClaims(cluster, [claimName(spec, this.first)]);
     }
     await this.record({ phase: "emptied", token: this.goal, staged: this.staged, served: undefined, first });
@@ -193,24 +222,26 @@ export class DataRestore {
   }
 
   private async write(): Promise<void> {
-    const own = this.staged!.revision;
-    const revision = highest(this.ledger.revision, own) + REVISION_BUMP;
     // The controller may have created a volume after the steps were planned.
     await this.empty();
+    const own = this.staged!.revision;
+    const revision = highest(this.ledger.revision, own) + REVISION_BUMP;
     await this.site.write(this.cluster, this.staged!, revision - BigInt(own));
-    await this.enter("written", { revision: String(revision) });
+    await this.record({ phase: "written" }, { revision: String(revision) });
   }
 
   private async finish(): Promise<void> {
     const { cluster, spec } = this;
-    const { token, members, saved } = this.restore;
     await this.site.run(cluster, 1, this.first);
-    const others = claimNames({ ...spec, replicas: members }).filter((_, ordinal) => ordinal !== this.first);
-    await this.site.deleteClaims(cluster, [...others, ...recoveryClaimNames(spec)]);
+    const others = [...Array(this.restore.members).keys()].filter((ordinal) => ordinal !== this.first);
+    await this.clearance.forOthers(others);
+    const claims = others.map((ordinal) => claimName(spec, ordinal));
+    await this.site.deleteClaims(cluster, [...claims, ...recoveryClaimNames(spec)]);
     if (this.wayBack) cluster.ports.report.warn?.(this.wayBack);
+    const { token, saved, savedIn } = this.restore;
     await this.end((ledger) => {
       const ended = { ...withUnsettled(ledger, spec.hosts?.members ?? []), inUse: undefined, newest: undefined };
-      return withEntry(ended, { ...dataRequest(token), saved });
+      return withEntry(ended, { ...dataRequest(token), saved, savedIn });
     });
   }
 
@@ -226,28 +257,33 @@ export class DataRestore {
   }
 
   private get wayBack(): string | undefined {
-    const { saved } = this.restore;
+    const { saved, savedIn } = this.restore;
     if (saved === undefined || saved === withoutToken(this.goal)) return undefined;
-    return `the data from before the restore is kept until you delete its snapshot. To return to it, set ${requestText(dataRequest(saved))}`;
+    const kept = savedIn === undefined ? "its snapshot" : `PersistentVolumeClaim ${savedIn}, which has its snapshot`;
+    return `the data from before the restore is kept until you delete ${kept}. To return to it, set ${requestText(dataRequest(saved))}`;
   }
 
   /**
    * A restore that fails before the members stop is cancelled. Otherwise a scheduled update could replace their data much
-   * later.
+   * later. So is one that may not delete their volumes, and the members then start again.
    */
-  private async fail(step: RestoreStep, { message }: Error): Promise<never> {
+  private async fail(step: RestoreStep, error: Error): Promise<never> {
     const { cluster, restore } = this;
-    if (restore.phase !== undefined || step.kind === "call-off")
+    const resumes = restore.phase === "stopped" && !this.isCleared && ["delete-volume", "write"].includes(step.kind);
+    if ((restore.phase !== undefined && !resumes) || step.kind === "call-off")
       throw new FatalError(
         "ETCD_RESTORE_INCOMPLETE",
-        [`${displayText(step)}: ${message}`, this.wayBack ?? []].flat().join("\n"),
+        [`${displayText(step)}: ${error.message}`, this.wayBack ?? []].flat().join("\n"),
       );
+    if (resumes) await this.resume(false);
     const request = await this.failedRequest();
+    const message = resumes && request?.kind === "recover" ? "the members have a quorum again" : error.message;
     if (request) await changeLedger(cluster, (ledger) => withEntry(ledger, { ...request, declined: message }));
     await this.undoTrial();
     await this.end((ledger) => ledger);
     const isStopped = this.observation.workload?.declared !== undefined && this.observation.workload.replicas === 0;
-    const reason = `${message}. ${isStopped ? "The members stay stopped until a restore succeeds" : "No member was touched"}`;
+    const untouched = isStopped ? "The members stay stopped until a restore succeeds" : "No member was touched";
+    const reason = `${message}. ${resumes ? "The members were started again, with their data" : untouched}`;
     throw new FatalError("ETCD_RESTORE_FAILED", request ? skipWarning(request, this.ledger, reason) : reason);
   }
 
@@ -259,11 +295,7 @@ export class DataRestore {
     return (await cluster.retry("the members", () => hasLeader(cluster))) ? dataRequest(goal) : undefined;
   }
 
-  private enter(phase: Restore["phase"], others?: Partial<Ledger>): Promise<void> {
-    return this.record({ phase, token: this.goal, staged: this.staged, served: undefined }, others);
-  }
-
-  private async record(changes: Partial<Restore>, others: Partial<Ledger> = {}): Promise<void> {
+  async record(changes: Partial<Restore>, others: Partial<Ledger> = {}): Promise<void> {
     const { token } = this.restore;
     const restoring = { ...this.restore, ...changes };
     this.ledger = await changeLedger(this.cluster, (ledger) => ({

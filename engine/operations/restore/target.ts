@@ -1,13 +1,11 @@
 import type { CodedProblem, EtcdSpec, RuleAndFix } from "../../../config";
-import type { TrialSource } from "../../../manifests";
+import type { StoppedVolume, TrialSource } from "../../../manifests";
 import type { Cluster, Observation } from "../../cluster";
-import type { MemberAddress, Ports, PublicStatus } from "../../ports";
+import type { MemberAddress, Ports, ProgramExit, PublicStatus } from "../../ports";
 import type { Restore, Staged } from "../../requests";
 
 /** A member whose volume may still have data of the cluster. */
-export interface Survivor {
-  name: string;
-  claim: string;
+export interface Survivor extends StoppedVolume {
   /** Absent if its process does not answer. Then only a test restore can show what data it has. */
   publicStatus?: PublicStatus | undefined;
   /** Whether the CORRUPT alarm names this member. */
@@ -22,6 +20,8 @@ export interface Trial {
   /** Absent on Kubernetes. */
   host?: string;
 }
+
+export type Saved = { saved: string } & Pick<Restore, "savedIn">;
 
 export interface TrialTask {
   from: TrialSource;
@@ -48,11 +48,20 @@ export interface RestoreTarget<P extends Ports = Ports> {
   problems(cluster: Cluster<P>, goal: string, isAsked: boolean): Promise<CodedProblem[]>;
   /** Reports a problem if any of these PVCs, which a restore deletes, belongs to somebody else. */
   foreignData?(cluster: Cluster<P>, names: string[]): Promise<RuleAndFix | undefined>;
-  sourceOf(cluster: Cluster<P>, survivor: Survivor): Promise<TrialSource>;
+  sourceOf(cluster: Cluster<P>, volume: StoppedVolume): Promise<TrialSource>;
   /** Advice on how to exclude a member's data from a recovery. */
-  givingUp(cluster: Cluster<P>, survivor: Survivor): string;
+  givingUp(cluster: Cluster<P>, volume: StoppedVolume): string;
   startTrial(cluster: Cluster<P>, task: TrialTask): Promise<Trial>;
+  /** Also ends all readers. */
   endTrial(cluster: Cluster<P>): Promise<void>;
+  /** Returns when no member runs on these volumes. */
+  awaitStopped(cluster: Cluster<P>, volumes: StoppedVolume[]): Promise<void>;
+  /** Starts an etcd that serves only metrics on a stopped member's volume. */
+  startReader(cluster: Cluster<P>, volume: StoppedVolume): Promise<void>;
+  /** The pod in which that etcd runs, how it has failed, or why it has not started. */
+  readerOf(cluster: Cluster<P>, volume: StoppedVolume): Promise<{ pod: string } | { exit: ProgramExit } | string>;
+  /** Stores the database on one of these volumes as a snapshot with this name. */
+  save(cluster: Cluster<P>, sources: StoppedVolume[], name: string): Promise<Saved>;
   /** Creates an empty PVC for a test restore. */
   createClaim?(cluster: Cluster<P>, name: string): Promise<unknown>;
   deleteClaims(cluster: Cluster<P>, names: string[]): Promise<void>;

@@ -73,6 +73,12 @@ export function isRunning(pod: KubeObject): boolean {
   return (statusOf(pod).containerStatuses ?? []).some(({ state }) => state?.running !== undefined);
 }
 
+/** Undefined until the scheduler has tried. */
+export function isScheduled(pod: KubeObject): boolean | undefined {
+  const condition = statusOf(pod).conditions?.find(({ type }) => type === "PodScheduled");
+  return condition && condition.status === "True";
+}
+
 export function hasReadyContainer(pod: KubeObject): boolean {
   return (statusOf(pod).containerStatuses ?? []).some(({ ready }) => ready);
 }

@@ -97,11 +97,12 @@ export async function awaitJob<T>(
   }
 }
 
-/** Deletes a Job and waits until its pods are gone, because they hold on to their volumes. */
-export function removeJob(cluster: KubeCluster, name: string): Promise<void> {
-  return cluster.wait("ETCD_DELETION_BLOCKED", `Job ${name} to be deleted`, async () => {
-    if (await readJob(cluster, name)) await deleteJob(cluster, name);
-    const [pod] = await podsOfJob(cluster, name);
+/** Deletes Jobs and waits until their pods are gone, because they hold on to their volumes. */
+export function removeJob(cluster: KubeCluster, ...names: string[]): Promise<void> {
+  return cluster.wait("ETCD_DELETION_BLOCKED", `Job ${names[0]} to be deleted`, async () => {
+    const jobs = await Promise.all(names.map((name) => readJob(cluster, name)));
+    for (const job of jobs) if (job) await deleteJob(cluster, job.metadata.name);
+    const [pod] = (await Promise.all(names.map((name) => podsOfJob(cluster, name)))).flat();
     if (!pod) return { done: undefined };
     return `its pod is still there. If its node is gone for good: \`kubectl -n ${cluster.spec.namespace} delete pod ${pod.metadata.name} --force\``;
   });

@@ -16,6 +16,10 @@ export class Jobs {
   fail = false;
   /** The etcd in the pod of a trial. */
   trial: TrialEtcd | undefined;
+  /** The etcds on the volumes of stopped members, by pod. */
+  readonly readers = new Map<string, TrialEtcd>();
+  /** Whether no node can mount these claims at once. */
+  isUnschedulable = (_claims: string[]): boolean => false;
 
   constructor(private readonly world: World) {}
 
@@ -53,9 +57,13 @@ export class Jobs {
     const { name } = job.metadata;
     this.all.set(name, job);
     const startedAt = this.world.now();
+    const isStuck = this.isUnschedulable(claimsOf(job));
+    if (isStuck || claimOf(job, "snapshots"))
+      this.statuses.set(name, { conditions: [{ type: "PodScheduled", status: isStuck ? "False" : "True" }] });
+    if (isStuck) return;
     this.world.timeline.after(5000, () => {
       if (this.all.get(name) !== job) return;
-      if (podOf(job).containers?.[0]?.name === "etcd") return this.try(job);
+      if (podOf(job).containers?.[0]?.name === "etcd") return restorationOf(job) ? this.try(job) : this.replay(job);
       if (podOf(job).containers?.[0]?.readinessProbe && !this.fail)
         return void this.statuses.set(name, {
           containerStatuses: [{ name: "probe", ready: true, state: { running: {} } }],
@@ -84,12 +92,25 @@ export class Jobs {
     this.statuses.set(name, { containerStatuses: [{ name: "etcd", state: { running: {} } }] });
   }
 
+  private replay(job: KubeObject): void {
+    const { volumes, pods } = this.world;
+    const { name } = job.metadata;
+    const claim = claimOf(job, DATA_VOLUME)!;
+    if (pods.some(({ ordinal }) => ordinal === volumes.ordinalOf(claim)))
+      this.world.onEmptyStart(`${claim} is read while its member runs`);
+    const content = volumes.replay(claim);
+    if (!content || content.damaged)
+      return this.exit(job, "etcd", content ? "invalid database" : "cannot fetch cluster info from peer urls");
+    this.readers.set(`${name}-pod`, new TrialEtcd(`${name}-pod`, content));
+    this.statuses.set(name, { containerStatuses: [{ name: "etcd", state: { running: {} } }] });
+  }
+
   /** The copy that `etcdutl snapshot restore` makes; undefined if it fails. */
   private read(job: KubeObject): Content | undefined {
     const { snapshots, volumes } = this.world;
     const source = sourceOf(job)!;
     const isFile = source.endsWith(".db");
-    const content = isFile ? snapshots.read(source) : volumes.contents().get(source);
+    const content = isFile ? snapshots.read(source) : volumes.database(source);
     if (!content && isFile) return this.exit(job, "fetch", `there is no snapshot ${source}`);
     if (!content) return this.exit(job, "restore", "no such file or directory");
     if (content.damaged || this.fail)
@@ -97,7 +118,7 @@ export class Jobs {
     const room = volumes.bytesOf(claimOf(job, DATA_VOLUME));
     if (content.size + content.waste > room) return this.exit(job, "restore", "no space left on device");
     const revision = content.revision + Number(flagOf(job, "bump-revision") ?? 0);
-    return { ...content, revision, origin: isFile ? source : (content.origin ?? source) };
+    return { ...content, revision, applied: 0, origin: isFile ? source : (content.origin ?? source) };
   }
 
   private exit(job: KubeObject, container: string, reason: string): undefined {
@@ -111,13 +132,14 @@ export class Jobs {
 
   /** Returns whether the Job succeeds. One that the world does not know does. */
   private finish(job: KubeObject, startedAt: number): boolean {
-    if (job === this.before) return this.save(job, startedAt);
+    if (job === this.before) return this.save(job, startedAt, this.world.snapshots.take());
+    if (podOf(job).initContainers?.[0]?.name === "copy")
+      return this.save(job, startedAt, this.world.volumes.database(claimOf(job, "source")!));
     return restorationOf(job) ? this.write(job) : true;
   }
 
-  private save(job: KubeObject, at: number): boolean {
+  private save(job: KubeObject, at: number, content: Content | undefined): boolean {
     const { snapshots } = this.world;
-    const content = snapshots.take();
     if (content) snapshots.saved = { name: snapshots.store(content, podOf(job).containers![0]!), at };
     return content !== undefined;
   }
@@ -138,15 +160,18 @@ export class Jobs {
     this.all.delete(name);
     this.statuses.delete(name);
     if (this.trial?.pod === `${name}-pod`) this.trial = undefined;
+    this.readers.delete(`${name}-pod`);
     this.world.volumes.releaseAll();
   }
 
   /** Names of the claims that their pods have: also a pod that has ended keeps them, until its Job is deleted. */
   claims(): string[] {
-    return [...this.all.values()].flatMap((job) =>
-      (podOf(job).volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []),
-    );
+    return [...this.all.values()].flatMap(claimsOf);
   }
+}
+
+function claimsOf(job: KubeObject): string[] {
+  return (podOf(job).volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
 }
 
 function podOf(job: KubeObject): PodTemplate["spec"] {

@@ -5,6 +5,7 @@ import type {
   MemberAddress,
   MemberStorage,
   PodAddress,
+  PublicStatus,
 } from "../../../engine/ports";
 import { SimulatedAccounts } from "./accounts";
 import type { Content } from "./data/content";
@@ -26,6 +27,12 @@ export class TrialEtcd implements Partial<EtcdPort> {
   async storage(): Promise<MemberStorage> {
     const { revision, size, waste } = this.content;
     return { revision: BigInt(revision), size: size + waste, sizeInUse: size + waste, defragmentations: 0 };
+  }
+
+  async publicStatus(): Promise<PublicStatus> {
+    const { revision, applied = 0 } = this.content;
+    // The log begins with the members.
+    return { id: "trial", leads: false, revision, applied: applied || 1, committed: applied || 1 };
   }
 
   async compact(): Promise<boolean> {
@@ -62,6 +69,7 @@ export class TrialEtcd implements Partial<EtcdPort> {
 
 /** The port that answers a call: that of the trial if the call goes to its pod. */
 export function answering(world: World, port: object, [address]: unknown[]): object {
-  const { trial } = world.jobs;
-  return trial && (address as PodAddress | undefined)?.pod === trial.pod ? trial : port;
+  const { trial, readers } = world.jobs;
+  const { pod } = (address ?? {}) as Partial<PodAddress>;
+  return trial && pod === trial.pod ? trial : (readers.get(pod!) ?? port);
 }

@@ -24,6 +24,8 @@ interface Volume {
   damaged?: boolean;
   /** It is intact, but its member does not start for now. */
   stalled?: boolean;
+  /** How many of its last writes are only in the log, because its member was killed. */
+  unflushed?: number;
   /** Its member crashes while it has this size. */
   fullAt?: string | undefined;
   /** Annotations of its claim. */
@@ -42,6 +44,8 @@ interface Volume {
  */
 export const ORIGINS = ["chart", "by hand", "copied labels", "snapshot", "static volume"] as const;
 export type Origin = (typeof ORIGINS)[number];
+
+const UNFLUSHED = 2;
 
 /** The default StorageClass. */
 const DEFAULT_CLASS = "standard";
@@ -179,15 +183,30 @@ export class Volumes {
 
   harm(ordinal: number, how: "damaged" | "stalled"): void {
     const volume = this.volumes.get(ordinal);
-    if (volume?.data !== undefined) volume[how] = true;
+    if (volume?.data !== undefined) Object.assign(volume, { [how]: true, unflushed: UNFLUSHED });
+  }
+
+  /** What a copy of the database file on a claim gets. */
+  database(name: string): Content | undefined {
+    const { writer, unflushed, damaged } = this.volumes.get(this.ordinalOf(name)) ?? {};
+    const content = this.contents().get(name);
+    return content && writer && !writer.process ? { ...this.world.data.of(writer, unflushed), damaged } : content;
+  }
+
+  /** An etcd starts on a claim, and applies its log. */
+  replay(name: string): Content | undefined {
+    const volume = this.volumes.get(this.ordinalOf(name));
+    if (volume) volume.unflushed = 0;
+    return this.contents().get(name);
   }
 
   fill(ordinal: number): void {
     this.volumes.get(ordinal)!.fullAt = this.sizeOf(ordinal);
   }
 
-  revive(): void {
-    for (const volume of this.volumes.values()) volume.stalled = false;
+  revive(ordinals = [...this.volumes.keys()]): void {
+    for (const [ordinal, volume] of this.volumes)
+      if (ordinals.includes(ordinal)) Object.assign(volume, { stalled: false, unflushed: 0 });
   }
 
   /** Why no member starts on a volume. */
@@ -331,6 +350,7 @@ export class Volumes {
   }
 
   ordinalOf(claim: string): number {
+    if (claim.endsWith("-before-restore") && !this.names.includes(claim)) this.names.push(claim);
     return this.names.indexOf(claim);
   }
 

@@ -82,6 +82,10 @@ export class TestCluster {
     return `${this.scheme.peer}://127.0.0.1:${peerPort}`;
   }
 
+  dataDir({ pod }: TestMember): string {
+    return join(this.#folder, pod);
+  }
+
   protected flagsOf(_member: TestMember): string[] {
     return this.flags;
   }
@@ -91,7 +95,7 @@ export class TestCluster {
     const peerUrl = this.peerUrl(member);
     const clientUrl = `${this.scheme.client}://127.0.0.1:${member.clientPort}`;
     const args = [
-      ...["--name", member.pod, "--data-dir", join(this.#folder, member.pod)],
+      ...["--name", member.pod, "--data-dir", this.dataDir(member)],
       ...["--initial-cluster", initial, "--initial-cluster-state", state],
       ...["--listen-client-urls", clientUrl, "--advertise-client-urls", clientUrl],
       ...["--listen-peer-urls", peerUrl, "--initial-advertise-peer-urls", peerUrl],
@@ -107,8 +111,13 @@ export class TestCluster {
     this.#processes.push(child);
   }
 
-  async stop(): Promise<void> {
+  /** Keeps their data. */
+  async kill(): Promise<void> {
     await Promise.all(this.#processes.map(kill));
+  }
+
+  async stop(): Promise<void> {
+    await this.kill();
     rmSync(this.#folder, { recursive: true, force: true });
   }
 }

@@ -6,6 +6,8 @@ export interface Content {
   /** How many acknowledged writes of each era it has. Every restore and recovery begins an era. */
   history: Record<number, number>;
   revision: number;
+  /** The index of its last log entry. */
+  applied?: number | undefined;
   /** Bytes of the present keys, and bytes that a compaction and a defragmentation would free. */
   size: number;
   waste: number;

@@ -1,22 +1,20 @@
 import type { World } from "../world";
 import type { Content } from "./content";
 
-/** The writes of an era that may be lost: those after `from`, up to `to`. */
+/** The writes of an era that `discard` gives up: those up to `to`. */
 interface Waiver {
   era: number;
-  from: number;
   to: number;
 }
 
 /**
- * The newest good copy of the data is never deleted, and revisions never go back. It judges by volumes, snapshots and the
- * config, and reads nothing that an update has recorded.
+ * No volume is deleted with an acknowledged write that no other volume or snapshot has, and revisions never go back. It
+ * judges by volumes, snapshots and the config, and reads nothing that an update has recorded.
  */
 export class CopyJudge {
   private readonly waivers: Waiver[] = [];
   /** The snapshots that stand for data which was replaced. */
   private readonly waysBack = new Set<string>();
-  private replicas = 0;
   private revision = 0;
 
   constructor(
@@ -31,23 +29,12 @@ export class CopyJudge {
 
   /** After every step. */
   check(): void {
-    const { replicas, raft, data } = this.world;
-    if (replicas === 0 && this.replicas > 0) this.stopped();
-    this.replicas = replicas;
+    const { replicas, raft, data, snapshots } = this.world;
+    if (replicas === 0 && snapshots.saved?.name.endsWith("before-restore.db")) this.waysBack.add(snapshots.saved.name);
     if (raft.committed === 0) return;
-    const revision = data.base.revision + raft.committed;
+    const revision = data.revisionAfter(raft.committed);
     if (revision < this.revision) this.fail("clients see the revision go back");
     this.revision = revision;
-  }
-
-  /** Writes between the snapshot and the stop are lost, as documented, if one update does both. */
-  private stopped(): void {
-    const { snapshots, data, raft } = this.world;
-    const { saved } = snapshots;
-    if (!saved || saved.at < (data.update?.startedAt ?? 0)) return;
-    const from = snapshots.files.get(saved.name)?.history[data.era] ?? 0;
-    this.waivers.push({ era: data.era, from, to: raft.committed });
-    this.waysBack.add(saved.name);
   }
 
   /**
@@ -58,7 +45,7 @@ export class CopyJudge {
     const { data, pods, replicas, raft } = this.world;
     if (!data.update?.spec.backup?.restore?.discard || replicas + pods.length > 0) return;
     for (let era = 0; era <= data.era; era++)
-      this.waivers.push({ era, from: 0, to: era === data.era ? raft.committed : Infinity });
+      this.waivers.push({ era, to: era === data.era ? raft.committed : Infinity });
   }
 
   /** An update deletes a claim. */
@@ -74,7 +61,7 @@ export class CopyJudge {
     const writes = own.history[era] ?? 0;
     const others = [...copies.values(), ...this.elsewhere()].filter(({ damaged }) => !damaged);
     const kept = Math.max(0, ...others.map(({ history }) => history[era] ?? 0));
-    const isWaived = this.waivers.some((each) => each.era === era && each.from <= kept && writes <= each.to);
+    const isWaived = this.waivers.some((each) => each.era === era && writes <= each.to);
     if (kept < writes && !isWaived)
       this.fail(`the newest good copy of the data is deleted: ${claim} has ${writes} writes, the next best ${kept}`);
   }

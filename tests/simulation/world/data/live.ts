@@ -18,22 +18,31 @@ export class LiveData {
   /** The running or last update. */
   update: { spec: EtcdSpec; startedAt: number } | undefined;
 
+  /** From this write on, clients only change leases, which makes no revision. */
+  leasesFrom = Number.POSITIVE_INFINITY;
+
   constructor(private readonly world: World) {}
 
   revisionOf(member: RaftMember): number {
-    return this.base.revision + this.writesOf(member);
+    return this.revisionAfter(this.writesOf(member));
+  }
+
+  revisionAfter(writes: number): number {
+    return this.base.revision + Math.min(writes, this.leasesFrom);
   }
 
   private writesOf({ stored }: RaftMember): number {
     return Math.min(stored, this.world.raft.committed);
   }
 
-  of(member: RaftMember): Content {
+  /** `unflushed`: how many of its last writes to leave out. */
+  of(member: RaftMember, unflushed = 0): Content {
     const { databases, accounts, etcdUser } = this.world;
-    const writes = this.writesOf(member);
+    const writes = Math.max(0, this.writesOf(member) - unflushed);
     return {
       history: { ...this.base.history, ...(writes > 0 && { [this.era]: writes }) },
-      revision: this.revisionOf(member),
+      revision: this.revisionAfter(writes),
+      applied: writes,
       size: databases.data,
       waste: databases.of(member).size - databases.data,
       storage: member.data.storage,
@@ -56,6 +65,7 @@ export class LiveData {
     raft.versions.cancel();
     volumes.write(ordinal, first.id);
     this.era += 1;
+    this.leasesFrom = Number.POSITIVE_INFINITY;
     this.base = content;
     databases.load(first, content);
     accounts.load(content);

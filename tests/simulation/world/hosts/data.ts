@@ -6,6 +6,8 @@ import { TrialEtcd } from "../trial";
 import type { Machine } from "./machine";
 import type { HostsWorld } from "./world";
 
+const KILLED = { code: "128" };
+
 /** What `engine/adapters/hosts/data-scripts.ts` keeps on one host beside its member: snapshots, their timer, and trials. */
 export class MachineData {
   readonly snapshots = new Set<string>();
@@ -13,6 +15,7 @@ export class MachineData {
   private readonly copies = new Set<string>();
   private timer = "";
   trial: TrialEtcd | undefined;
+  private exit: object = KILLED;
   /** Whether etcdctl and etcdutl are installed. */
   hasTools = true;
 
@@ -28,9 +31,11 @@ export class MachineData {
       this.timer = files.map(({ content }) => content).join("");
     },
     trial: (_hosts, from: HostTrial["from"], { dataDir }) => this.startTrial(from, basename(dataDir)),
-    trialExit: () => (this.trial ? {} : { code: "128" }),
+    reader: () => this.startReader(),
+    saveData: (_hosts, _directory, name: string) => this.saveData(name),
+    trialExit: () => (this.trial ? {} : this.exit),
     endTrial: (_hosts, copies: string[]) => {
-      this.trial = undefined;
+      [this.trial, this.exit] = [undefined, KILLED];
       for (const copy of copies) this.delete(copy);
     },
     writeData: (_hosts, copy: string, flags: string[]) => this.write(copy, flags),
@@ -58,6 +63,27 @@ export class MachineData {
     this.trial = undefined;
   }
 
+  private get claim(): string {
+    return claimName(this.world.spec, this.machine.ordinal);
+  }
+
+  private startReader(): void {
+    const { world, machine } = this;
+    if (machine.pod) world.onEmptyStart(`the data of ${machine.name} is read while its member runs`);
+    const content = world.volumes.replay(this.claim);
+    if (content && !content.damaged) this.trial = new TrialEtcd(`${machine.name}/trial`, content);
+    else this.exit = { code: "1", reason: content ? "invalid database" : "cannot fetch cluster info from peer urls" };
+  }
+
+  private saveData(name: string): void {
+    const { snapshots, volumes } = this.world;
+    const content = volumes.database(this.claim);
+    if (!content) throw new Failure("other", `${this.machine.name}: cp: No such file or directory`);
+    snapshots.files.set(name, content);
+    snapshots.saved = { name, at: this.world.now() };
+    this.snapshots.add(name);
+  }
+
   private startTrial(from: HostTrial["from"], into: string): object {
     this.delete(into);
     const found = this.read(from);
@@ -70,12 +96,12 @@ export class MachineData {
   }
 
   private read(from: HostTrial["from"]): Content | undefined {
-    const { snapshots, volumes, spec } = this.world;
-    const own = claimName(spec, this.machine.ordinal);
+    const { snapshots, volumes } = this.world;
+    const own = this.claim;
     const name = from && "snapshot" in from ? basename(from.snapshot) : (from?.copy ?? own);
     if (![own, ...this.snapshots, ...this.copies].includes(name)) return undefined;
     const file = snapshots.files.get(name);
-    const content = file ?? volumes.contents().get(name);
+    const content = file ?? volumes.database(name);
     return content && { ...content, origin: file ? name : (content.origin ?? name) };
   }
 

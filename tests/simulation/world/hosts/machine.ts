@@ -37,6 +37,8 @@ export const CHANGING = [
   "release",
   "schedule",
   "trial",
+  "reader",
+  "saveData",
   "endTrial",
   "writeData",
 ];

@@ -160,10 +160,12 @@ test.each([
   expect(still.deeds).toEqual([]);
 });
 
+const CLEARED = { members: ["db-0", "db-1", "db-2"], at: "set/1" };
+
 function restoring(phase, more = {}, still = new Still()) {
   return Object.assign(still, {
     pods: [],
-    ledger: { entries: [], restoring: { token: "a.db", members: 3, phase, ...more } },
+    ledger: { entries: [], restoring: { token: "a.db", members: 3, phase, cleared: CLEARED, ...more } },
   });
 }
 
@@ -239,6 +241,17 @@ test("a replacement deletes only the data of its member, after that has left", a
   await keeps(still, "replacement", "no replacement of db-1", still.claims);
   still.members.push({ name: "db-0", isLearner: true, peerUrls: [] });
   await keeps(still, "replacement", "db-0 is still a member");
+});
+
+test.each([
+  ["no update has read it", { cleared: undefined }, {}],
+  ["only other volumes were read", { cleared: { ...CLEARED, members: ["db-1"] } }, {}],
+  ["the workload was scaled after it was read", {}, { generation: 3 }],
+  ["the workload was created again after it was read", {}, { uid: "next" }],
+])("a restore keeps a volume if %s", async (_, restore, workload) => {
+  const still = restoring("emptied", restore);
+  Object.assign(still.workload, workload);
+  await keeps(still, "restore", "the data of db-0 has not been read");
 });
 
 test("a restore deletes the first volume before it writes, and the others afterwards", async () => {

@@ -1,15 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import {
-  defaultQuota,
-  type EtcdSpec,
-  type HostsAccess,
-  type IssuerSpec,
-  type LeafSpec,
-  type PemLeaf,
-  withCode,
-} from "../../config";
+import { type EtcdSpec, type HostsAccess, type IssuerSpec, type LeafSpec, type PemLeaf, withCode } from "../../config";
 import { ownerText } from "../../manifests";
-import { mapInput } from "../arguments/inputs";
 import type { FormerRoute, ProviderRef } from "../providers";
 import type { Condition, LastOperation, Member, NearOutages, WorkloadChange } from "../state/outputs";
 import { renamedText } from "../state/renamed";
@@ -51,10 +42,10 @@ export interface IdentityArgs {
 /** The owner of a cluster: an ID in the stack's state. */
 export class Identity extends FirstResource {
   constructor(name: string, args: IdentityArgs, opts: DynamicOptions) {
-    // The provider prefers the quota of a running cluster.
-    const offered = args.coming && mapInput(args.coming, defaultQuota);
     const found = {
       ownerId: undefined,
+      // Never an input: in an update, Pulumi would put that in the place of an absent output.
+      defaultQuota: undefined,
       rollCall: undefined,
       enablesFirst: undefined,
       stop: undefined,
@@ -65,7 +56,7 @@ export class Identity extends FirstResource {
       failedWrites: undefined,
       recorded: args.place && recordedObjects(),
     };
-    super("identity", "Identity", name, { ...args, ...found, defaultQuota: offered }, opts);
+    super("identity", "Identity", name, { ...args, ...found }, opts);
   }
 
   protected override async explain(stop: string): Promise<string> {

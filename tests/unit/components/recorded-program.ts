@@ -103,9 +103,7 @@ export const OWNER_ID = "00000000-0000-4000-8000-000000000000";
 
 /** The outputs of a resource after the first update by this code. */
 function answer(type: string, inputs: Record<string, unknown>, recorded: RecordedResource | undefined) {
-  // The members run with etcd's own quota, which `check` keeps.
-  const { __defaultQuota: _, ...kept } = inputs;
-  if (type.endsWith(":Identity")) return { ...kept, ...toWire({ ownerId: OWNER_ID }), ...recorded?.outputs };
+  if (type.endsWith(":Identity")) return { ...inputs, ...toWire({ ownerId: OWNER_ID }), ...recorded?.outputs };
   if (!type.startsWith("pulumi-nodejs:dynamic/") || !recorded?.outputs) return recorded?.outputs ?? inputs;
   return { ...toWire(fromWire(recorded.outputs)), ...withPodDefaults(inputs, recorded.outputs) };
 }

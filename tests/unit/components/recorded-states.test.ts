@@ -52,7 +52,7 @@ const FOUND: Record<string, (outputs: Properties) => Properties> = {
   CopiedSecret: ({ fingerprint }) => ({ current: true, fingerprint }),
   Rollout: () => ({ plan: [] }),
   Membership: () => ({ drift: [] }),
-  Identity: ({ defaultQuota }) => ({ defaultQuota }),
+  Identity: () => ({}),
   Authentication: () => ({ plan: [] }),
   HostRollout: () => ({ plan: [] }),
 };

@@ -48,7 +48,7 @@ export class RestoreJob extends ApiObject {
  * A new volume is provisioned for the node of its first pod, and the member follows it. The members' anti-affinity is
  * omitted, because they still run during the trial, possibly on every node.
  */
-export function memberPlacement({ pod }: MemberSpec): Partial<PodParts> {
+function memberPlacement({ pod }: MemberSpec): Partial<PodParts> {
   const { nodeAffinity } = (pod?.affinity ?? {}) as core.v1.Affinity;
   return nodeAffinity ? { affinity: { nodeAffinity } } : {};
 }
@@ -85,7 +85,7 @@ export function writeFlags(
 export const REVISION_BUMP = 1_000_000_000n;
 
 /** The flags that set restored data apart from that of the replaced cluster. */
-export function newClusterFlags(spec: MemberSpec, id: string, bump: string): string[] {
+function newClusterFlags(spec: MemberSpec, id: string, bump: string): string[] {
   return [
     // etcd derives its IDs from URLs and token. Members of the replaced cluster must not be able to join this one.
     `--initial-cluster-token=${spec.namespace}/${spec.name}/${id}`,

@@ -1,23 +1,16 @@
 import { isDeepStrictEqual } from "node:util";
-import type { EtcdSpec } from "../../config";
-import { offlinePodDefaults, type PodDefaults, podDefaultsFor, podDefaultsIn, TEMPLATE_HASH } from "../../manifests";
+import { type PodDefaults, podDefaultsFor, podDefaultsIn, TEMPLATE_HASH } from "../../manifests";
 import type { KubeCluster, Observation } from "../cluster";
 import { type OfferedDefaults, templateHash } from "./render";
 
-export function offeredDefaults({ cluster, release, workload, pods }: Observation): OfferedDefaults | undefined {
-  if (release === undefined) return fixedDefaults(cluster.spec);
+export function offeredDefaults({ release, workload, pods }: Observation): OfferedDefaults | undefined {
+  if (release === undefined) return undefined;
   // `detectEdits` removes the hash of an edited template from the observation, so fall back to the object.
   const own = workload && (workload.templateAnnotations[TEMPLATE_HASH] ?? templateHash(workload.object));
   const all = [...(workload ? [workload.templateAnnotations] : []), ...pods.map((pod) => pod.annotations)];
   const defaults = podDefaultsFor(release);
   const present = all.map(podDefaultsIn).filter((each) => !isDeepStrictEqual(each, defaults));
   return { defaults, present, hashes: [own, ...all.map((annotations) => annotations[TEMPLATE_HASH])] };
-}
-
-/** With GitOps, the defaults depend only on the config, so that the last stage equals the YAML for that config. */
-function fixedDefaults(spec: EtcdSpec): OfferedDefaults | undefined {
-  const defaults = offlinePodDefaults(spec);
-  return defaults && { defaults, present: [], hashes: [] };
 }
 
 /** The defaults with which Pulumi must render the workload: as it is now, and after an update has set a new template. */

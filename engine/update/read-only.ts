@@ -110,7 +110,7 @@ function unplannedWarnings(previous: EtcdSpec | undefined, spec: EtcdSpec): stri
     );
 }
 
-/** Plans as for GitOps, but starts from the live Kubernetes objects. */
+/** Plans from the live Kubernetes objects alone. */
 class ReadOnlyPlanner extends Planner {
   /** The members were never queried, so their silence is not a failure. */
   override async live(): Promise<State> {

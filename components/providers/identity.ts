@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { CodedError, type EtcdSpec, same } from "../../config";
+import { CodedError, defaultQuota, type EtcdSpec, same } from "../../config";
 import {
   assertOwner,
   assertOwnNamespace,
@@ -58,10 +58,7 @@ interface IdentityInputs extends CommonInputs, Preflight, Corrections {
    * to it.
    */
   defaultVersion?: string;
-  /**
-   * The default for `settings.quota`; absent if that is etcd's own. The program passes the one that fits the volumes, and
-   * `check` prefers that of a running cluster.
-   */
+  /** Set by `check`: the default for `settings.quota`. Absent if that is etcd's own. */
   defaultQuota?: string | undefined;
   /**
    * The default for `backup.volume.size`. The program passes one for a new volume; `check` prefers an existing PVC's
@@ -191,7 +188,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     contested: olds.contested,
     existing: olds.existing,
     defaultVersion: olds.defaultVersion ?? news.defaultVersion,
-    defaultQuota: olds.ownerId === undefined ? news.defaultQuota : olds.defaultQuota,
+    defaultQuota: olds.ownerId === undefined ? news.coming && defaultQuota(news.coming) : olds.defaultQuota,
     backupSize: news.backupSize && (olds.backupSize ?? news.backupSize),
   }),
 

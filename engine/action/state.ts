@@ -11,6 +11,7 @@ import {
   withClaimTemplate,
 } from "../cluster";
 import type { LivePod, Ports, SecretMaterial } from "../ports";
+import type { Request } from "../requests";
 import {
   detectEdits,
   endedAlarms,
@@ -53,6 +54,8 @@ export interface UpdateRequest extends OwnerClaim {
    * none.
    */
   previousOfFirstHalf?: EtcdSpec | undefined;
+  /** One-time requests of earlier configs, which the ledger lacks if the cluster was lost. */
+  earlier?: Request[] | undefined;
   /** Only in the first half, which knows the config of a failed first update: whether Pulumi's state lacks the workload. */
   isUnrecorded?: boolean | undefined;
   /** Only in an update: the kind that its preview determined, which cannot be derived from an unchanged config. */

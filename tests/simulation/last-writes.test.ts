@@ -1,7 +1,7 @@
 import "./world/quick";
 import { ledgerName } from "../../config";
-import { during, interrupt, NO_REQUEST, Stack } from "./world/data";
-import { recovering, refusal, restoring, withSnapshot } from "./world/gitops-loss";
+import { during, foreignContent, interrupt, NO_REQUEST, Stack } from "./world/data";
+import { loseCluster, recovering, refusal, restoring, withSnapshot } from "./world/gitops-loss";
 import { ledgerOf } from "./world/requests";
 
 /*
@@ -87,6 +87,29 @@ describe.each([
   });
 });
 
+test("a rebuild keeps a volume that gets data during the review", async () => {
+  const { story, snapshot } = await withSnapshot(PLAIN);
+  const { volumes } = story.world;
+  loseCluster(story);
+  inReview(story, () => volumes.copy("data-db-1", foreignContent({ history: { 0: 1e6 } })));
+  expect(await refusal(story.update(restoring(PLAIN, snapshot)))).toMatch(/data-db-1 has got data in the meantime/);
+  expect([volumes.contents().has("data-db-1"), story.world.replicas]).toEqual([true, 3]);
+});
+
+test("no member stops while Kubernetes would delete its volume for that", async () => {
+  const policy = (whenScaled) => (workload) => ({
+    ...workload,
+    spec: { ...workload.spec, persistentVolumeClaimRetentionPolicy: { whenScaled } },
+  });
+  const { story, snapshot } = await withSnapshot(PLAIN, { patch: policy("Delete") });
+  const message = await refusal(story.update(restoring(PLAIN, snapshot)));
+  expect(story.applies).toEqual([]);
+  story.patch = policy(/"whenScaled":"(\w+)"/.exec(message)[1]);
+  story.sync(story.rendered().objects);
+  await story.finish(restoring(PLAIN, snapshot));
+  expect(story.world.jobs.restored).toBe(snapshot);
+});
+
 describe("with Pulumi", () => {
   let stack: Stack;
   let writes: () => number | undefined;
@@ -109,7 +132,10 @@ describe("with Pulumi", () => {
     const { world } = stack;
     const { era } = world.data;
     const replicate = world.raft.replicate.bind(world.raft);
-    world.raft.replicate = (now) => (world.data.era === era ? (world.raft.lastCommitAt = now) : replicate(now));
+    world.raft.replicate = (now) => {
+      if (world.data.era === era) world.raft.lastCommitAt = now;
+      else replicate(now);
+    };
     await stack.succeed(restore());
     expect(beforeRestore(world)).toHaveLength(1);
     expect(writesIn(wayBack(world))).toBe(writes());

@@ -65,11 +65,12 @@ async function proveNeverWritten(deletion: OfClaims): Promise<string | undefined
   );
 }
 
-/** Only a member's pod shows that it has no data, so the caller has seen that before it stopped them. */
+/** Reading a volume takes a Job, so the caller has done that. */
 async function proveBlank(deletion: OfClaims): Promise<string | undefined> {
   const { cluster } = deletion;
   const [workload, pods] = await Promise.all([cluster.workload(), cluster.allPods()]);
   if (workload?.replicas !== 0 || pods.length > 0) return "the members have not stopped";
+  if (deletion.readAt !== stampOf(workload)) return "the volumes have not been read since the members last could run";
   return unless(deletion, (claim) => !isVerified(claim) && holdsOnlyMemberData(claim, workload));
 }
 

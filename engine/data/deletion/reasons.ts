@@ -13,13 +13,15 @@ export interface OfClaims {
   /**
    * `never-written`: the PVCs of a first install that never formed a cluster.
    * `copy`: the PVCs of a first restore or migration whose member has not served.
-   * `blank`: PVCs on which the members of a recreated workload have found no data.
+   * `blank`: PVCs of a recreated workload, on which no data was found after its members stopped.
    * `scratch`: PVCs that the update created for a test restore, or to test a StorageClass.
    */
   reason: Asked | "never-written" | "copy" | "blank" | "scratch";
   cluster: KubeCluster;
   /** The PVCs as the caller read them. A newer PVC with the same name is not deleted. */
   claims: (KubeObject & Pvc)[];
+  /** For `blank`: the stamp of the stopped workload when the PVCs were read. */
+  readAt?: string;
 }
 
 /** The snapshot PVC, if it has never been bound. */

@@ -12,7 +12,7 @@ import { type KubeObservation, refuse, writeBundle } from "../../cluster";
 import { beginBootstrap, checkVolumes, lostClusterProblems } from "../../data";
 import type { PlanStep } from "../../plan";
 import type { KubePorts } from "../../ports";
-import { dueSource, EVERY_REQUEST, type Ledger } from "../../requests";
+import { dueSource, EVERY_REQUEST, type Ledger, rememberRequests, withEarlier } from "../../requests";
 import type { Trust } from "../../x509";
 import { createStopped, oldStatefulSetNotes, planMigration } from "../migrate";
 import { ADD_PEER_SERVICES } from "../peers";
@@ -45,6 +45,7 @@ export const prepareNewCluster: KubeAction<Trust | undefined> = {
     const { cluster, previous, journal } = running;
     await beginBootstrap(cluster, previous !== undefined);
     if (cluster.spec.tls && finalCas?.pem) await writeBundle(cluster, finalCas.pem);
+    await rememberRequests(cluster, running.request.earlier ?? []);
     running.forget();
     const { ledger } = await running.reviewRequests(EVERY_REQUEST);
     if ((await recordFirstRestore(cluster, ledger, journal)) || cluster.spec.migrate) await createStopped(running);
@@ -64,7 +65,7 @@ export async function planNewCluster(planning: Planning<KubePorts>): Promise<Par
   refuse(traces ? wrongContextProblem(spec, traces) : []);
   refuse(previous ? historyProblems(observation, spec, previous) : [...newVolumeProblems(spec)].map(withoutCode));
   const review = await planning.reviewRequests(EVERY_REQUEST);
-  const restoring = await firstRestore(cluster, review.ledger);
+  const restoring = await firstRestore(cluster, withEarlier(review.ledger, planning.request.earlier ?? []));
   if (!restoring) refuse(await checkVolumes(cluster));
   if (!restoring && previous && !spec.migrate) refuse(await lostClusterProblems(cluster));
   await assertAuthentication(cluster, []);

@@ -211,6 +211,6 @@ function positionIn({ holds, revision }: Staged): Position {
   return { ...holds, revision: Math.min(Number(revision), holds?.revision ?? Number.POSITIVE_INFINITY) };
 }
 
-function volumeOf({ spec }: Cluster, ordinal: number): StoppedVolume {
+export function volumeOf({ spec }: Cluster, ordinal: number): StoppedVolume {
   return { name: memberName(spec, ordinal), claim: claimName(spec, ordinal) };
 }

@@ -6,12 +6,14 @@ import { planRestore } from "./restore-plan";
 import { readRestoreState } from "./restore-state";
 import { siteOf } from "./target-of";
 
+export { assertClaimsRetained } from "./claim-retention";
 export { deleteClaims as deleteRestoreClaims } from "./on-kubernetes";
 export { restores } from "./request";
 export { firstRestore, recordFirstRestore } from "./restore-first";
 export { planRestore } from "./restore-plan";
 export { callOffStep } from "./restore-steps";
 export { scale } from "./restore-workload";
+export { deleteUnwritten } from "./unwritten";
 
 /**
  * Replaces the cluster's data with a snapshot or with one member's data. `asked` names the source, and is undefined if

@@ -14,6 +14,7 @@ import { FatalError, type KubeCluster, MOST_MEMBERS } from "../../cluster";
 import { claimName, classProblems, deleteData, foreignClaims, hasOwnLabels, isForeign, releaseClaim } from "../../data";
 import type { KubePorts } from "../../ports";
 import { awaitJob, failureOf, holdUp, isRunning, lastExit, ownPods, readJob, removeJob, runJob } from "../snapshot";
+import { claimRetentionProblems } from "./claim-retention";
 import {
   awaitNoPods,
   createClaim,
@@ -59,7 +60,8 @@ export const ON_KUBERNETES: RestoreTarget<KubePorts> = {
 
   async problems(cluster, _goal, isAsked) {
     const problems = isAsked ? await checkRestoreSource(cluster) : [];
-    return problems.length > 0 ? problems : classProblems(cluster);
+    if (problems.length > 0) return problems;
+    return (await Promise.all([claimRetentionProblems(cluster), classProblems(cluster)])).flat();
   },
 
   /** Includes the node to which the member's volume is attached. */

@@ -16,6 +16,7 @@ import { closeBootstrap, markVolumes } from "../../data";
 import { awaitStop, scaling, stopMember, tryStop } from "../../members";
 import { Failure, type LiveWorkload } from "../../ports";
 import { offeredDefaults, renderStage, templateHash } from "../../restarts";
+import { assertClaimsRetained } from "./claim-retention";
 
 /** Releases without a ledger wrote their annotations with this field manager, so applying with it removes them. */
 const RESTORE_MANAGER = "pulumi-etcd-restore";
@@ -39,6 +40,7 @@ export async function scale(cluster: KubeCluster, wanted?: number): Promise<void
 }
 
 export async function stopMembers(cluster: KubeCluster): Promise<void> {
+  await assertClaimsRetained(cluster);
   await scale(cluster, 0);
   await awaitNoPods(cluster);
 }

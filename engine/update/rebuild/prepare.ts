@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../../manifests";
 import type { KubeCluster } from "../../cluster";
-import { deleteData, namesOf, readClaims } from "../../data";
 import { awaitStop, scaling } from "../../members";
+import { assertClaimsRetained, deleteUnwritten } from "../../operations/restore";
 import type { ApplyOptions, KubePorts } from "../../ports";
 import { overriding } from "../overriding";
 import type { Rebuild } from "./find";
@@ -56,14 +56,7 @@ export function rebuildLines({ workload, claims, restores, emptied }: Rebuild): 
 
 /** Stops the members, whose template may have a CA that no longer exists. A restore also needs their empty volumes gone. */
 export async function clearBlank(cluster: KubeCluster, { workload, emptied }: Rebuild): Promise<void> {
+  if (workload.replicas > 0) await assertClaimsRetained(cluster);
   await awaitStop(cluster, "the members to stop", { reason: "never-formed", ...scaling(workload, 0, REBUILD_MANAGER) });
-  const uids = emptied.map(({ metadata }) => metadata.uid);
-  await cluster.wait("ETCD_DELETION_BLOCKED", "the members without data to be gone", async () => {
-    const pods = (await cluster.allPods()).map(({ name }) => name);
-    if (pods.length > 0) return `the pods ${pods.join(", ")} are still there`;
-    const left = (await readClaims(cluster)).filter(({ claim }) => uids.includes(claim.metadata.uid));
-    if (left.length === 0) return { done: undefined };
-    const doubt = await deleteData({ reason: "blank", cluster, claims: left.map(({ claim }) => claim) });
-    return doubt ?? `PersistentVolumeClaim ${namesOf(left).join(", ")} is still there`;
-  });
+  await deleteUnwritten(cluster, emptied, workload.replicas || cluster.spec.replicas);
 }

@@ -92,7 +92,7 @@ export class Jobs {
     this.statuses.set(name, { containerStatuses: [{ name: "etcd", state: { running: {} } }] });
   }
 
-  private replay(job: KubeObject): void {
+  private replay(job: KubeObject): undefined {
     const { volumes, pods } = this.world;
     const { name } = job.metadata;
     const claim = claimOf(job, DATA_VOLUME)!;

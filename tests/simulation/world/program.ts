@@ -8,7 +8,7 @@ import {
   maintainsUsers,
   ownCertificates,
 } from "../../../config";
-import type { Ports, RestartRecord } from "../../../engine";
+import { type Ports, type RestartRecord, withDestructive } from "../../../engine";
 import type { Cost } from "../../../engine/plan/cost";
 import {
   finalStage,
@@ -165,7 +165,10 @@ async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, sta
     };
   const bundle = tls && (await run.declare("trustBundle", { spec, owner, ca, caKey }));
   const leaves = tls && (await declareCertificates(run, ports, spec, state));
-  const rollout = await run.declare("rollout", { spec, owner, settled: bundle?.settled, ca, caKey, leaves, ...paused });
+  const last = state.dynamic.outputs("membership")?.spec;
+  const earlier = last && withDestructive([], last);
+  const inputs = { spec, owner, settled: bundle?.settled, ca, caKey, leaves, earlier, ...paused };
+  const rollout = await run.declare("rollout", inputs);
   const { trustRevision, completedAt } = rollout;
   if (!run.dryRun && !state.skipsWorkload) {
     const template = { stage: finalStage(spec), ...(tls && { trustRevision }), defaults: rollout.spec.podDefaults };

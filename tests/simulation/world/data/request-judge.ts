@@ -34,11 +34,9 @@ export class RequestJudge {
     const isOpen = source !== undefined && !this.spent.has(`ran ${source}`) && !this.spent.has(asked!);
     const [era, voters, replicas] = [data.era, raft.voters, this.world.replicas];
     const served = raft.hasQuorum();
-    // Without any volume, the snapshot of the config is all that is left.
-    const isEmpty = !this.world.workload && this.world.volumes.contents().size === 0;
     const run = await update();
     if (data.era !== era || (replicas > 0 && this.world.replicas === 0)) {
-      if (!isOpen && !isEmpty && (served || !this.isUnfinished))
+      if (!isOpen && (served || !this.isUnfinished))
         this.fail(`the data is replaced although no new value asks for it (${source ?? "none"})`);
       this.isUnfinished = true;
     }

@@ -1,5 +1,6 @@
 import "../../../simulation/world/quick";
 import { type Config, NO_REQUEST, Stack } from "../../../simulation/world/data";
+import { refresh } from "../../../simulation/world/program";
 
 describe.each<[string, (stack: Stack) => void]>([
   ["", () => {}],
@@ -21,19 +22,40 @@ describe.each<[string, (stack: Stack) => void]>([
   });
 });
 
-test.each([true, false])(
-  "a used restore stays in the config of a deleted workload; volumes are left: %s",
-  async (left) => {
-    const stack = await Stack.running();
+describe("a used restore that stays in the config", () => {
+  let stack: Stack;
+  beforeEach(async () => {
+    stack = await Stack.running();
     await stack.succeed({ restore: stack.snapshot() });
     stack.deleteWorkload();
-    if (!left) for (const ordinal of [0, 1, 2]) stack.world.volumes.delete(ordinal);
-    const { recorded, warnings } = await stack.succeed();
-    expect(recorded.includes("restore: start db-0")).toBe(!left);
-    expect(warnings).toEqual([]);
+  });
+
+  test("does not run again if the workload is deleted", async () => {
+    expect(await stack.succeed()).toMatchObject({ recorded: [], warnings: [] });
     await stack.verifyHealthy();
-  },
-);
+  });
+
+  async function loseNamespace(): Promise<void> {
+    const { world, scenario } = stack;
+    world.configMaps.clear();
+    world.surroundings.delete("Service/db");
+    await scenario.faults.run((ports) => refresh(ports, scenario.state));
+    expect(scenario.state.dynamic.outputs("rollout")).toBeUndefined();
+  }
+
+  test.each([
+    ["all volumes are lost", async () => {}],
+    ["a refresh has found the namespace gone", loseNamespace],
+  ])("is refused after %s, and the message has the line to write", async (_, lose) => {
+    for (const ordinal of [0, 1, 2]) stack.world.volumes.delete(ordinal);
+    await lose();
+    const { error = "" } = await stack.up();
+    expect([error, stack.world.workload]).toEqual([expect.stringMatching(/^Refusal.*used before/), undefined]);
+    const [, restore] = /set etcd:backup.restore.snapshot: (\S+)\. /.exec(error)!;
+    expect((await stack.succeed({ restore })).recorded).toContain("restore: start db-0");
+    await stack.verifyHealthy();
+  });
+});
 
 test("the value of a copied config does not fire after the first update was killed", async () => {
   const stack = new Stack({ replicas: 3, tls: true, replace: "db-1" });

@@ -3,7 +3,7 @@ import { awaitDeletion, deleteData, PEER_SCHEME, readVolumes } from "../../../..
 import { labels, probeMetadata } from "../../../../manifests";
 import { BORN, dated, Still } from "./still";
 
-const attempt = (still, reason, claims) => deleteData({ reason, cluster: still.cluster, claims });
+const attempt = (still, reason, claims) => deleteData({ reason, cluster: still.cluster, claims, readAt: "set/1" });
 const said = (error) => `${error.failureCode} ${error.message}`;
 
 async function deletes(still, reason, claims = [still.claims[0]]) {
@@ -124,6 +124,12 @@ describe("a claim whose member had no data", () => {
   }
 
   test("is deleted once all members have stopped", () => deletes(stopped(), "blank"));
+
+  test("stays if the members could run since it was read", () => {
+    const still = stopped();
+    still.workload.generation += 2;
+    return keeps(still, "blank", "have not been read");
+  });
 
   test.each([
     ["the workload still asks for a member", ({ workload }) => Object.assign(workload, { replicas: 1 })],

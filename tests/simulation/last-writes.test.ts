@@ -1,6 +1,6 @@
 import "./world/quick";
 import { ledgerName } from "../../config";
-import { during, foreignContent, interrupt, NO_REQUEST, Stack } from "./world/data";
+import { beforeStop, during, foreignContent, interrupt, NO_REQUEST, Stack } from "./world/data";
 import { loseCluster, recovering, refusal, restoring, withSnapshot } from "./world/gitops-loss";
 import { ledgerOf } from "./world/requests";
 
@@ -125,6 +125,18 @@ describe("with Pulumi", () => {
     stack.harm("stalled", 0, 1, 2);
     await stack.succeed({ recover: "db-1" });
     expect(writesIn(stack.world.data.base)).toBe(writes());
+    await stack.verifyHealthy();
+  });
+
+  test("a recovery keeps what clients write after a disk has returned", async () => {
+    const { world } = stack;
+    stack.harm("lost", 2);
+    stack.harm("stalled", 0);
+    const before = world.raft.committed;
+    beforeStop(stack, () => stack.revive());
+    await stack.succeed({ recover: "db-1" });
+    expect(writes()).toBeGreaterThan(before);
+    expect(writesIn(world.data.base)).toBe(writes());
     await stack.verifyHealthy();
   });
 

@@ -35,6 +35,29 @@ async function backedUp() {
   return { scenario, world: scenario.world, ending };
 }
 
+test("a recovery keeps what clients write after a disk has returned", async () => {
+  const { scenario, world, ending } = await backedUp();
+  const { raft, volumes, timeline, machines } = world;
+  world.loseDisk(machines[2], false);
+  volumes.harm(0, "stalled");
+  world.crash(machines[0].pod);
+  timeline.advance(30_000);
+  const before = raft.committed;
+  let acknowledged = 0;
+  const uninstall = world.uninstall.bind(world);
+  world.uninstall = (machine) => {
+    world.uninstall = uninstall;
+    volumes.revive();
+    timeline.advance(10_000);
+    acknowledged = raft.committed;
+    uninstall(machine);
+  };
+  expect(await ending({ recover: "db-1" })).toBe("succeeded");
+  expect(acknowledged).toBeGreaterThan(before);
+  expect(world.data.base.history[0]).toBeGreaterThanOrEqual(acknowledged);
+  scenario.verify();
+});
+
 test("a snapshot that no host has is refused, and the others are named", async () => {
   const { world, ending } = await backedUp();
   const restore = "db-20260101T030000Z.db";

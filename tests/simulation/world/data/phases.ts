@@ -28,6 +28,15 @@ export async function during(stack: Stack, changes: Partial<Config>, phase: Phas
   return run;
 }
 
+/** Lets something happen after the next update's last look at the members, and before it stops them. */
+export function beforeStop({ world, scenario: { faults } }: Stack, happen: () => void): void {
+  faults.onCall = () => {
+    if (world.replicas === 0 || ledgerOf(world).restoring?.phase !== "stopped") return;
+    faults.onCall = undefined;
+    happen();
+  };
+}
+
 /** Runs an update, and kills it in a phase. */
 export async function interrupt(stack: Stack, changes: Partial<Config>, phase: Phase): Promise<void> {
   await during(stack, changes, phase, () =>

@@ -2,6 +2,7 @@ import * as fc from "fast-check";
 import type { Fault } from "../faults";
 import { OLD } from "../old-set";
 import { followAdvice } from "./advice";
+import { beforeStop } from "./phases";
 import { type Config, NO_REQUEST, Stack, specOf } from "./stack";
 
 /** Commits. `choice`: which member, snapshot or size, right or wrong. Values repeat on purpose. */
@@ -72,6 +73,8 @@ export interface Episode {
   kill?: number | undefined;
   /** How many seconds after its start the CronJob fires. */
   cron?: number | undefined;
+  /** Whether stalled members run again after the update has decided to stop the members, and before it does. */
+  back?: boolean | undefined;
 }
 
 export interface Story {
@@ -90,7 +93,7 @@ function oneOf<Key extends string>(all: Record<Key, unknown>, ...often: NoInfer<
   return fc.tuple(fc.constantFrom(...(Object.keys(all) as Key[]), ...often), fc.nat(26));
 }
 
-const timing = { kill: sometimes(fc.oneof(fc.nat(18), fc.nat(40))), cron: sometimes(fc.nat(20)) };
+const timing = { kill: sometimes(fc.oneof(fc.nat(18), fc.nat(40))), cron: sometimes(fc.nat(20)), back: fc.boolean() };
 const anything = fc.record({
   accident: sometimes(oneOf(ACCIDENTS)),
   edit: oneOf(EDITS, "restore", "revert"),
@@ -132,13 +135,15 @@ export async function liveStory({ replicas, tls, migrates, durations, episodes }
   return stack;
 }
 
-async function liveEpisode(stack: Stack, { accident, edit, kill, cron }: Episode): Promise<void> {
+async function liveEpisode(stack: Stack, { accident, edit, kill, cron, back }: Episode): Promise<void> {
   if (accident) ACCIDENTS[accident[0]](stack, accident[1]);
   const config = EDITS[edit[0]](stack, edit[1]);
   if (config !== stack.config && isValid(config)) stack.commits.push(config);
   if (cron !== undefined) stack.schedule(cron * 1000);
   const faults: Fault[] = kill === undefined ? [] : [{ kind: "kill-before", change: kill, call: 0 }];
+  if (back) beforeStop(stack, () => stack.revive());
   const { error } = await stack.up(undefined, faults);
+  stack.scenario.faults.onCall = undefined;
   if (error !== undefined) stack.wait();
 }
 

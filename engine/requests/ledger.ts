@@ -52,7 +52,7 @@ export interface Restore {
   saveFrom?: string | undefined;
   /** The etcd image that opens the data of the stopped members. */
   image?: string | undefined;
-  /** The members that the CORRUPT alarm named when a recovery stopped them. */
+  /** The members whose data was found damaged before they stopped. Nothing is copied from them. */
   corrupt?: string[] | undefined;
   /**
    * The members whose volumes were found to have no write that the new data and the snapshot lack. This holds only while

@@ -2,6 +2,7 @@ import "./world/quick";
 import { ledgerName } from "../../config";
 import { beforeStop, during, foreignContent, interrupt, NO_REQUEST, Stack } from "./world/data";
 import { loseCluster, recovering, refusal, restoring, withSnapshot } from "./world/gitops-loss";
+import { damageData } from "./world/hashes";
 import { ledgerOf } from "./world/requests";
 
 /*
@@ -117,7 +118,6 @@ describe("with Pulumi", () => {
     stack = await Stack.running();
     writes = acknowledged(stack.world);
   });
-  afterEach(() => jest.restoreAllMocks());
 
   const restore = () => ({ restore: stack.world.snapshots.ordinary[0] });
 
@@ -192,6 +192,18 @@ describe("with Pulumi", () => {
     await stack.succeed({ restore: saved });
     expect([mounted[0][0], writesIn(world.data.base)]).toEqual([claim, writes()]);
     await stack.verifyHealthy();
+  });
+
+  test("the last writes are not saved from a member whose data differs", async () => {
+    const { world } = stack;
+    const mounted = new Set<string>();
+    world.jobs.isUnschedulable = (claims) => {
+      if (claims.includes("db-backups")) for (const claim of claims) mounted.add(claim);
+      return false;
+    };
+    damageData(world, "db-0");
+    await stack.succeed(restore());
+    expect([...mounted].filter((claim) => claim.startsWith("data-"))).toEqual(["data-db-1"]);
   });
 
   test("a restore does without a volume that cannot be read, if most can", async () => {

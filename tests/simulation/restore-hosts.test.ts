@@ -44,13 +44,14 @@ test("a recovery keeps what clients write after a disk has returned", async () =
   timeline.advance(30_000);
   const before = raft.committed;
   let acknowledged = 0;
-  const uninstall = world.uninstall.bind(world);
-  world.uninstall = (machine) => {
-    world.uninstall = uninstall;
-    volumes.revive();
-    timeline.advance(10_000);
-    acknowledged = raft.committed;
-    uninstall(machine);
+  const run = machines[0].run.bind(machines[0]);
+  machines[0].run = (command) => {
+    if (command[0] === "retire" && acknowledged === 0) {
+      volumes.revive();
+      timeline.advance(14_000);
+      acknowledged = raft.committed;
+    }
+    return run(command);
   };
   expect(await ending({ recover: "db-1" })).toBe("succeeded");
   expect(acknowledged).toBeGreaterThan(before);

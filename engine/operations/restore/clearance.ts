@@ -118,7 +118,8 @@ export class Clearance {
       Promise.all(all.map(({ claim }) => site.hasVolume(cluster, claim))),
     );
     const volumes = all.filter((_, index) => exist[index]);
-    const earlier = cleared && isPastReturn(restore) && volumes.length < members ? 1 : 0;
+    const first = memberName(cluster.spec, firstOf(cluster.spec, restore));
+    const earlier = cleared && isPastReturn(restore) && !volumes.some(({ name }) => name === first) ? 1 : 0;
     // In a recovery, a single volume may have writes from before the others were lost.
     const areEnough = (readings: Reading[]): boolean =>
       isSnapshot(goal) &&

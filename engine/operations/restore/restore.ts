@@ -15,12 +15,10 @@ import { displayText, effectOf, type RestoreStep } from "../../plan";
 import { tolerate } from "../../ports";
 import {
   changeLedger,
-  comparePositions,
   dataRequest,
   isPastReturn,
   type Ledger,
   type Position,
-  positionOf,
   type Request,
   type Restore,
   requestOf,
@@ -38,6 +36,7 @@ import { hasLeader } from "./recovery-problems";
 import { restoreProblems } from "./restore-case";
 import type { RestoreState } from "./restore-state";
 import { restoreSteps } from "./restore-steps";
+import { readSources } from "./sources";
 import { firstOf } from "./survivors";
 import type { RestoreTarget } from "./target";
 import { siteOf } from "./target-of";
@@ -130,20 +129,10 @@ export class DataRestore implements Restoring {
   }
 
   private async save(): Promise<string> {
-    const holds = await this.oldestPosition();
+    const sources = await readSources(this.observation.cluster);
     const saved = await keepData(this.observation, this.spec);
-    await this.record({ saved, holds });
+    await this.record({ saved, ...sources });
     return saved;
-  }
-
-  /** A snapshot may come from any ready member. Undefined if one of them does not answer. */
-  private async oldestPosition(): Promise<Position | undefined> {
-    const { cluster } = this.observation;
-    const ready = (await cluster.retry("the members' pods", () => cluster.allPods())).filter((pod) => pod.ready);
-    const all = await cluster.despiteOutage(() =>
-      Promise.all(ready.map((pod) => cluster.publicStatus(pod).catch(tolerate("no-answer")))),
-    );
-    return all.every((each) => each !== undefined) ? all.map(positionOf).sort(comparePositions)[0] : undefined;
   }
 
   /** The ledger must not call the copy verified while it is replaced. */
@@ -162,7 +151,8 @@ export class DataRestore implements Restoring {
       );
       if (!isSnapshot(this.goal)) await this.proof.assertStillNeeded(this.staged!);
       const revision = highest(this.ledger.revision, ...publicStatus.map((each) => each?.revision));
-      const corrupt = this.state.survivors.flatMap(({ name, isCorrupt }) => (isCorrupt ? [name] : []));
+      const blamed = this.state.survivors.flatMap(({ name, isCorrupt }) => (isCorrupt ? [name] : []));
+      const corrupt = this.restore.corrupt ?? blamed;
       const image = membersImage(this.cluster, this.observation.workload);
       const stopped = { phase: "stopped", token: this.goal, staged: this.staged, image, corrupt } as const;
       await this.record(stopped, { revision: String(revision) });

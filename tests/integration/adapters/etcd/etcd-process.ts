@@ -78,6 +78,15 @@ export class TestCluster {
     this.#run(member, "existing");
   }
 
+  /** Stops a member, lets `meanwhile` change its database file, and starts it again, on another release if given. */
+  async restart(member: TestMember, meanwhile?: (file: string) => void, binary?: EtcdBinary): Promise<void> {
+    const child = this.#processes.findLast(({ spawnargs }) => spawnargs[2] === member.pod)!;
+    child.kill("SIGTERM");
+    await new Promise((resolve) => child.once("exit", resolve));
+    meanwhile?.(join(this.#folder, member.pod, "member/snap/db"));
+    this.#run(member, "existing", binary);
+  }
+
   peerUrl({ peerPort }: TestMember): string {
     return `${this.scheme.peer}://127.0.0.1:${peerPort}`;
   }
@@ -90,7 +99,7 @@ export class TestCluster {
     return this.flags;
   }
 
-  #run(member: TestMember, state: "new" | "existing"): void {
+  #run(member: TestMember, state: "new" | "existing", binary = this.binary): void {
     const initial = this.members.map((each) => `${each.pod}=${this.peerUrl(each)}`).join(",");
     const peerUrl = this.peerUrl(member);
     const clientUrl = `${this.scheme.client}://127.0.0.1:${member.clientPort}`;
@@ -102,7 +111,7 @@ export class TestCluster {
       ...["--listen-metrics-urls", `http://127.0.0.1:${member.metricsPort}`],
       ...["--log-level", "error", "--heartbeat-interval", "50", "--election-timeout", "500", ...this.flagsOf(member)],
     ];
-    const child = spawn(findEtcd(this.binary)!, args, { stdio: ["ignore", "ignore", "pipe"] });
+    const child = spawn(findEtcd(binary)!, args, { stdio: ["ignore", "ignore", "pipe"] });
     let log = "";
     child.stderr.on("data", (chunk) => {
       log = (log + chunk).slice(-20_000);

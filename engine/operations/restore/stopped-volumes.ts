@@ -2,8 +2,8 @@ import { mostData } from "../../../config";
 import { type StoppedVolume, TRIAL_HOST } from "../../../manifests";
 import { CALL_DEADLINE_MS, type Cluster, overdue, timeFor } from "../../cluster";
 import { tolerate } from "../../ports";
-import { type Position, positionOf } from "../../requests";
-import { Replay } from "./replay";
+import type { Position } from "../../requests";
+import { Replay, stoppedAt } from "./replay";
 import type { RestoreTarget } from "./target";
 import { errorOf, revisionOn, UnusableData } from "./trial";
 
@@ -113,6 +113,6 @@ class Readers {
     const address = { namespace: spec.namespace, pod: state.pod, host: TRIAL_HOST };
     const status = await ports.etcd.publicStatus(address, CALL_DEADLINE_MS).catch(tolerate("no-answer"));
     const isRead = status && started.get(volume.name)!.isComplete(status, ports.clock.monotonic());
-    return isRead ? { position: positionOf(status) } : LOADING;
+    return isRead ? { position: stoppedAt(status) } : LOADING;
   }
 }

@@ -6,7 +6,7 @@ import { Etcd3 } from "etcd3";
 import { METRICS_PORT } from "../../../../config";
 import { EtcdAdapter } from "../../../../engine/adapters";
 import { lastError, programExit } from "../../../../engine/adapters/exit-reason";
-import { Replay } from "../../../../engine/operations/restore/replay";
+import { Replay, stoppedAt } from "../../../../engine/operations/restore/replay";
 import type { PublicStatus } from "../../../../engine/ports";
 import { APPEND_CHECKSUM } from "../../../../manifests/backup-scripts";
 import { readerFlags } from "../../../../manifests/stopped-volume";
@@ -55,7 +55,11 @@ describe.each<EtcdBinary>(["etcd", "etcd-3.6", "etcd-3.5"])("%s", (binary) => {
         await eventually(async () => expect((await status()).hasLeader).toBe(true));
         await client.user("late").create("password");
         await client.put("order").value("shipped");
-        const applied = await status();
+        const applied = await eventually(async () => {
+          const now = await status();
+          expect(now.applied).toBe(now.committed);
+          return now;
+        });
         // A member writes its commit index to the log only with the next entry. A single member needs none.
         if (size > 1) await client.put("next").value("");
         client.close();
@@ -92,6 +96,7 @@ describe.each<EtcdBinary>(["etcd", "etcd-3.6", "etcd-3.5"])("%s", (binary) => {
         expect([read.authRevision, written.authRevision]).toEqual([2, 2]);
         expect(read.revision).toBeGreaterThanOrEqual(written.revision!);
         expect(snapshotRevision()).toBe(read.revision);
+        if (size === 1) expect(stoppedAt(read).applied).toBe(written.applied);
       });
 
       test("creates no cluster on an empty volume", async () => {

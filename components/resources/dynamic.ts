@@ -1,14 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type EtcdSpec, type HostsAccess, type IssuerSpec, type LeafSpec, type PemLeaf, withCode } from "../../config";
-import {
-  defaultQuota,
-  type EtcdSpec,
-  type HostsAccess,
-  type IssuerSpec,
-  type LeafSpec,
-  type PemLeaf,
-  withCode,
-} from "../../config";
 import type { Request } from "../../engine";
 import { ownerText } from "../../manifests";
 import type { FormerRoute, ProviderRef } from "../providers";

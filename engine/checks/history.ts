@@ -1,5 +1,5 @@
 import { type CodedProblem, chosenFlags, codedProblem, durationSeconds, type EtcdSpec } from "../../config";
-import type { Observation } from "../cluster";
+import { type KubeCluster, type Observation, refuse } from "../cluster";
 import { templateFlags } from "../data";
 
 type Flags = Record<string, string>;
@@ -23,6 +23,13 @@ export function historyProblems(
   const rule = `is not set, and its default would delete all history older than ${usual}, but the members keep ${kept}`;
   const fix = `Set it to \`${usual}\` if no client reads or watches older revisions, or to ${value} to keep that`;
   return [codedProblem(null, "settings.autoCompaction.retention", undefined, rule, fix)];
+}
+
+/** For the start of an update, before any object is written. It reads the pods only if the template keeps more history. */
+export async function assertHistoryKept(cluster: KubeCluster): Promise<void> {
+  const workload = await cluster.workload();
+  if (historyProblems({ workload, pods: [] }, cluster.spec, undefined).length === 0) return;
+  refuse(historyProblems({ workload, pods: await cluster.pods() }, cluster.spec, undefined));
 }
 
 function retentionOf(flags: Flags): string | undefined {

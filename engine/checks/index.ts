@@ -14,7 +14,7 @@ export {
 export { explainFailure } from "./explain";
 export { awaitSharedFields, otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
 export { keepForeignFields } from "./foreign-fields";
-export { historyProblems } from "./history";
+export { assertHistoryKept, historyProblems } from "./history";
 export { issuerInUseProblems, type NamedIssuer } from "./issuer-users";
 export { nearOutages } from "./near-outages";
 export { deniedConnections } from "./network-policies";

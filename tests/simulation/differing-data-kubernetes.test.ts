@@ -125,11 +125,16 @@ test("two odd members of five are replaced in turn, and neither is copied from",
   expect(damagedMembers(world)).toEqual([]);
 });
 
-test("a restore is a way out if all members differ", async () => {
+test("a restore is a way out if all members differ, and keeps the data of each", async () => {
   const stack = await Stack.running();
   const restore = stack.snapshot();
   for (const ordinal of [0, 1, 2]) damageData(stack.world, `db-${ordinal}`, ordinal + 1);
+  const start = jest.spyOn(stack.world.jobs, "start");
   await stack.succeed({ restore });
+  const jobs = start.mock.calls.map(([job]) => JSON.stringify(job));
+  const sourceOf = (suffix) =>
+    /endpoints=http:..(db-\d)/.exec(jobs.find((job) => job.includes(`-before-restore${suffix}.db`)))[1];
+  expect(["", "-db-1", "-db-2"].map(sourceOf)).toEqual(["db-0", "db-1", "db-2"]);
   expect(damagedMembers(stack.world)).toEqual([]);
   await stack.verifyHealthy();
 });

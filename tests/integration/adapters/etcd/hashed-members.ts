@@ -1,0 +1,64 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { Etcd3 } from "etcd3";
+import { parseSpec } from "../../../../config";
+import { EtcdAdapter } from "../../../../engine/adapters";
+import { Cluster } from "../../../../engine/cluster";
+import { compareHashes, type Groups } from "../../../../engine/members";
+import type { LivePod, Ports } from "../../../../engine/ports";
+import { type EtcdBinary, eventually, TestCluster, testMembers } from "./etcd-process";
+import { loopback } from "./plain-members";
+
+/** Three members on loopback, a client for each, and the engine's comparison of them. */
+export class HashedMembers {
+  readonly clients: Etcd3[];
+  readonly pods: LivePod[];
+  readonly cluster: Cluster;
+
+  private constructor(readonly processes: TestCluster) {
+    const { members } = processes;
+    this.clients = members.map(({ clientPort }) => new Etcd3({ hosts: `http://127.0.0.1:${clientPort}` }));
+    this.pods = members.map(({ pod: name }, ordinal) => ({
+      ...{ name, uid: name, ordinal, annotations: {}, revision: "" },
+      ...{ ready: true, terminating: false },
+    }));
+    const ports = {
+      etcd: new EtcdAdapter(loopback(members)),
+      kube: { ping: async () => {} },
+      clock: { monotonic: () => performance.now(), sleep },
+      report: {},
+    };
+    this.cluster = new Cluster(ports as unknown as Ports, parseSpec({ name: "etcd", namespace: "db" }).spec);
+  }
+
+  static async start(binary: EtcdBinary, flags: string[] = []): Promise<HashedMembers> {
+    const started = new HashedMembers(new TestCluster(await testMembers(3), flags, undefined, binary));
+    started.processes.start();
+    await started.untilServing().catch(async (error: Error) => {
+      await started.stop();
+      throw error;
+    });
+    return started;
+  }
+
+  compare(): Promise<Groups | string> {
+    return compareHashes(this.cluster, this.pods);
+  }
+
+  async restart(ordinal: number, meanwhile?: (file: string) => void, binary?: EtcdBinary): Promise<void> {
+    const member = this.processes.members[ordinal]!;
+    this.clients[ordinal]!.close();
+    await this.processes.restart(member, meanwhile, binary);
+    await this.untilServing();
+    this.clients[ordinal] = new Etcd3({ hosts: `http://127.0.0.1:${member.clientPort}` });
+  }
+
+  /** Every member has then applied all earlier writes. */
+  async untilServing(): Promise<void> {
+    for (const pod of this.pods) await eventually(() => this.cluster.members([pod]), 60_000);
+  }
+
+  stop(): Promise<void> {
+    for (const client of this.clients) client.close();
+    return this.processes.stop();
+  }
+}

@@ -34,7 +34,7 @@ import { declareBackup, declareBackupClaim } from "./backup";
 import { declareTls } from "./certificates";
 import type { Clients } from "./clients";
 import { withForceOnConflict } from "./force-on-conflict";
-import { usedRequestsOf } from "./last-spec";
+import { lastRestoreOf } from "./last-spec";
 import { mayWait } from "./left-out";
 import { declareMigration } from "./migration";
 import { declareMonitoring } from "./monitoring";
@@ -123,7 +123,7 @@ export function declareChildren(
       owner,
       awaits,
       adopt,
-      earlier: usedRequestsOf(component),
+      lastRestore: lastRestoreOf(component),
       // The trust bundle as it will be at the end of the update.
       settled: bundle?.finalCas,
       ca,

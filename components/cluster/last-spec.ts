@@ -1,6 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { EtcdSpec } from "../../config";
-import { type Request, withDestructive } from "../../engine";
 import type { LastSpec } from "../arguments/fixed-values";
 import { recordedChildren } from "../resources/recorded-children";
 
@@ -13,9 +12,11 @@ export async function lastSpecOf(cluster: pulumi.Resource): Promise<LastSpec> {
   return rollout?.spec ?? identity?.place ?? {};
 }
 
-/** The destructive requests of the last finished update. Membership stays in the state when a refresh finds no cluster. */
-export async function usedRequestsOf(cluster: pulumi.Resource): Promise<Request[] | undefined> {
+/**
+ * The spec of the last finished update, if it had a snapshot to restore. Membership stays in the state when a refresh
+ * finds no cluster.
+ */
+export async function lastRestoreOf(cluster: pulumi.Resource): Promise<EtcdSpec | undefined> {
   const [last] = await recordedChildren<{ spec?: EtcdSpec }>(cluster, "pulumi-nodejs:dynamic/etcd:Membership");
-  const requests = last?.spec?.rollout ? withDestructive([], last.spec) : [];
-  return requests.length > 0 ? requests : undefined;
+  return last?.spec?.backup?.restore ? last.spec : undefined;
 }

@@ -9,7 +9,6 @@ import {
   type KubeCluster,
   previewReadOnly,
   previewRollout,
-  type Request,
   type RolloutRequest,
   readPodDefaults,
   recordedText,
@@ -18,6 +17,7 @@ import {
   runRollout,
   unknownCost,
   warnOfKnownBugs,
+  withDestructive,
   withLiveBackupClaim,
   withLiveMigration,
   withoutMember,
@@ -54,8 +54,8 @@ interface RolloutInputs extends AwaitingInputs, LastRun {
   leaves?: Record<string, string> | string;
   /** During a paused CA rotation: a server certificate from the previous `tls.ca`. A Pulumi secret. */
   formerLeaf?: PemLeaf;
-  /** The destructive requests of the last finished update. They outlive this resource, which a refresh may remove. */
-  earlier?: Request[];
+  /** The spec of the last finished update, if it had a restore. It outlives this resource, which a refresh may remove. */
+  lastRestore?: EtcdSpec;
   /** The steps of this rollout. Set by `check`, as are the fields below except `workloadChange`. */
   plan?: string[];
   operation?: LastOperation["operation"];
@@ -215,7 +215,7 @@ function requestOf(olds: Partial<RolloutInputs>, news: RolloutInputs): RolloutRe
   return {
     spec: declaredSpec(spec),
     ...claimOf(olds, news),
-    earlier: news.earlier,
+    earlier: news.lastRestore && withDestructive([], news.lastRestore),
     finalCas: ifKnown(settled),
     ca: ifKnown(ca),
     createsCaKey: isUnknown(caKey),

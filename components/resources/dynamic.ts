@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type EtcdSpec, type HostsAccess, type IssuerSpec, type LeafSpec, type PemLeaf, withCode } from "../../config";
-import type { Request } from "../../engine";
 import { ownerText } from "../../manifests";
 import type { FormerRoute, ProviderRef } from "../providers";
 import type { Condition, LastOperation, Member, NearOutages, WorkloadChange } from "../state/outputs";
@@ -164,8 +163,8 @@ export interface RolloutArgs {
   owner: pulumi.Input<string>;
   adopt?: string | undefined;
   awaits?: boolean | undefined;
-  /** The destructive requests of the last finished update. */
-  earlier?: Promise<Request[] | undefined>;
+  /** See `lastRestoreOf`. */
+  lastRestore?: Promise<EtcdSpec | undefined>;
   /** The final trust bundle from TrustBundle, PEM. */
   settled?: pulumi.Input<string> | undefined;
   /** The cluster's own CA, PEM. */

@@ -8,7 +8,7 @@ import {
   maintainsUsers,
   ownCertificates,
 } from "../../../config";
-import { type Ports, type RestartRecord, withDestructive } from "../../../engine";
+import type { Ports, RestartRecord } from "../../../engine";
 import type { Cost } from "../../../engine/plan/cost";
 import {
   finalStage,
@@ -166,8 +166,8 @@ async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, sta
   const bundle = tls && (await run.declare("trustBundle", { spec, owner, ca, caKey }));
   const leaves = tls && (await declareCertificates(run, ports, spec, state));
   const last = state.dynamic.outputs("membership")?.spec;
-  const earlier = last && withDestructive([], last);
-  const inputs = { spec, owner, settled: bundle?.settled, ca, caKey, leaves, earlier, ...paused };
+  const lastRestore = last?.backup?.restore && last;
+  const inputs = { spec, owner, settled: bundle?.settled, ca, caKey, leaves, lastRestore, ...paused };
   const rollout = await run.declare("rollout", inputs);
   const { trustRevision, completedAt } = rollout;
   if (!run.dryRun && !state.skipsWorkload) {

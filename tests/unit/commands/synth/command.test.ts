@@ -46,7 +46,7 @@ describe.each(stacks.filter((file) => !specOf(file).tls?.ca))("%s", (file) => {
   test("has the workload that Pulumi applies, with the same hash", async () => {
     const { code, out } = await synth(path, "--ca", inFolder("a.pem"));
     expect(code).toBe(0);
-    const applied = await pulumiWorkload(path, CA_A, spec.version);
+    const applied = await pulumiWorkload(path, CA_A, spec);
     const workload = objectsIn(out).find(({ kind }) => kind === spec.workload.kind)!;
     // The API server adds these to Pulumi's.
     if (workload.kind === "StatefulSet")

@@ -3,23 +3,24 @@ import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 import { EtcdCluster, readStackConfig } from "../../../../components";
 import { fromWire, toWire } from "../../../../components/state/wire";
+import { defaultQuota, type EtcdSpec } from "../../../../config";
 import { type KubeObject, podDefaultsFor, trustRevision } from "../../../../manifests";
 
 const { waitForRPCs } = pulumi.runtime as unknown as { waitForRPCs: () => Promise<void> };
 
 /**
  * The workload that the component hands to Pulumi for a stack file. Mocks answer as the providers do for a cluster with this CA,
- * whose stack has this default version.
+ * whose stack has the defaults of the spec `fresh`.
  */
-export async function pulumiWorkload(stackFile: string, ca: string, defaultVersion: string): Promise<KubeObject> {
+export async function pulumiWorkload(stackFile: string, ca: string, fresh: EtcdSpec): Promise<KubeObject> {
   const workloads: KubeObject[] = [];
   const newResource = ({ type, name, inputs }: pulumi.runtime.MockResourceArgs) => {
     if (/:(StatefulSet|PetSet)$/.test(type)) workloads.push(inputs);
     const spec = { ...(fromWire(inputs).spec as object), podDefaults: podDefaultsFor(34) };
     const answers = {
       ownerId: "id",
-      defaultVersion,
-      liveness: "process",
+      defaultVersion: fresh.version,
+      defaultQuota: defaultQuota(fresh),
       settled: ca,
       trustRevision: trustRevision(ca),
       ...(type.endsWith(":Rollout") && { spec }),

@@ -11,6 +11,7 @@ export {
 } from "./certificates";
 export {
   assertCorrectContext,
+  assertHistoryKept,
   assertOwner,
   assertOwnNamespace,
   assertPermissions,

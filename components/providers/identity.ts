@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { CodedError, defaultQuota, type EtcdSpec, same } from "../../config";
 import {
+  assertHistoryKept,
   assertOwner,
   assertOwnNamespace,
   assertPermissions,
@@ -129,6 +130,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     session.recordedWorkload = news.recorded?.uids[news.recorded.names.indexOf(workloadName)];
     session.recorded = news.recorded;
     const adopts = step !== undefined;
+    if (coming) await assertHistoryKept(new Cluster(ports, coming));
     // This cannot be in `apply`: Pulumi also writes objects in updates where this resource has no diff.
     if (dryRun === false && news.coming) {
       await existing;

@@ -3,6 +3,7 @@ import { EtcdCluster } from "../../../components";
 import { withDefaultQuota } from "../../../config";
 import { NEWEST_PATCHES } from "../../../config/bugs/table";
 import { plainSpec, Scenario, tlsSpec } from "../../simulation/world";
+import { Deployment } from "../../simulation/world/pulumi";
 import { previewProgram } from "./preview";
 
 const imagesIn = (object) => new Set(JSON.stringify(object).match(/quay[^"]+/g));
@@ -86,3 +87,11 @@ test.each([
   },
   120_000,
 );
+
+test("the first resource refuses to compact the history, so that an update without a preview writes nothing", async () => {
+  const { faults, state } = await Scenario.settled(plainSpec(3, { settings: { autoCompaction: { retention: 0 } } }));
+  const { name, namespace, workload } = plainSpec();
+  const inputs = { stack: "organization/etcd/test", place: { name, namespace, workload }, coming: plainSpec() };
+  const declaring = faults.run((ports) => new Deployment(ports, state.dynamic, false).declare("identity", inputs));
+  await expect(declaring).rejects.toThrow(/settings.autoCompaction.retention: is not set/);
+});

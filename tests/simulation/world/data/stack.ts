@@ -17,7 +17,7 @@ export interface Config {
   defragment?: string;
   migrate?: { statefulSet: string; removeOld?: boolean };
   version?: string;
-  settings?: { quota: string };
+  settings?: { quota?: string; autoCompaction?: { retention: string } };
   storage?: { size: string };
   auth?: object;
 }

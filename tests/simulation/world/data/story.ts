@@ -120,7 +120,12 @@ export const story: fc.Arbitrary<Story> = fc.noBias(
 /** Lives a story, and then follows the messages. Throws if a promise is broken. */
 export async function liveStory({ replicas, tls, migrates, durations, episodes }: Story): Promise<Stack> {
   const stack = await Stack.running(
-    { replicas, tls, migrate: migrates ? { statefulSet: OLD } : undefined },
+    // The old members keep all history, and the config must say so once `migrate` is removed.
+    {
+      replicas,
+      tls,
+      ...(migrates && { migrate: { statefulSet: OLD }, settings: { autoCompaction: { retention: "0" } } }),
+    },
     { durations, ...(migrates && { old: 3, oldCa: tls ? "ca-a" : undefined }) },
   );
   for (const episode of episodes) {

@@ -63,3 +63,10 @@ test("a cluster is repaired after the end of a migration was combined with scali
       { edit: ["scheduled update", 0], cron: 0 },
     ],
   }).then(({ scenario }) => expect(scenario.invariants.broken).toEqual([])));
+
+test("the preview of a cancelled restore cleans up after an interrupted replacement, too", () =>
+  expectPromisesKept([
+    { edit: ["replace", 0], kill: 1, cron: 0 },
+    { edit: ["restore", 7], kill: 9, cron: 0 },
+    { accident: ["volume lost", 0], edit: ["revert", 0] },
+  ]));

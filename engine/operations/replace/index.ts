@@ -3,7 +3,7 @@ import { spreadNotes } from "../../checks";
 import { type Observation, type Replacement, readReplacement } from "../../cluster";
 import { effectOf } from "../../plan";
 import { MemberReplacement } from "./replacement";
-import { dueReplacements, forgetCalledOff, planReplacements } from "./replacement-plan";
+import { dropped, dueReplacements, forgetCalledOff, planReplacements } from "./replacement-plan";
 
 export { readState } from "./replacement";
 export { planReplacements, replacementOf } from "./replacement-plan";
@@ -22,8 +22,11 @@ export const replace: Operation<{ asked: string | undefined }> = {
   },
 
   async plan(planning, { asked }) {
-    const due = await dueReplacements((await planning.live()).observation, planning.request.spec, asked);
-    const { started, ...part } = await planReplacements((await planning.look()).observation, due);
+    const [{ observation: live }, { observation }] = [await planning.live(), await planning.look()];
+    const found = await dueReplacements(live, planning.request.spec, asked);
+    // An earlier step, such as a cancelled restore, may bring the members back.
+    const due = found.length > 0 || live.members ? found : dropped(observation);
+    const { started, ...part } = await planReplacements(observation, due);
     const replaces = part.steps.length > 0;
     return withNewVolumes(planning, { ...part, mends: replaces, kind: replaces ? "replace" : undefined }, started);
   },

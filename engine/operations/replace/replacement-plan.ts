@@ -65,7 +65,7 @@ function isBroken({ cluster, pods, members = [] }: Observation, replacement: Rep
 }
 
 /** A replacement that was interrupted during its volume probe and is not resumed. Skipped while the cluster is down. */
-function dropped({ workload, members }: Observation): Replacement[] {
+export function dropped({ workload, members }: Observation): Replacement[] {
   const { replacing } = readReplacement(workload!);
   return replacing?.proof && members ? [{ ...replacing, proof: "dropped" }] : [];
 }

@@ -1,4 +1,5 @@
-import { objectKey } from "../../manifests";
+import type { EtcdSpec } from "../../config";
+import { type KubeObject, objectKey, renderBackup } from "../../manifests";
 import { deletedObjects, supportingObjectsOf } from "../checks";
 import type { KubeCluster } from "../cluster";
 import { backupAccountDrift, bootstrapDrift, claimDrift } from "../data";
@@ -30,9 +31,10 @@ export async function findDeleted(
   { ports, spec }: KubeCluster,
   { previous, hasPipeline }: DriverFacts,
 ): Promise<string[]> {
-  const known = previous && !hasPipeline ? supportingObjectsOf(previous).map(objectKey) : [];
+  const objectsOf = (each: EtcdSpec): KubeObject[] => [...supportingObjectsOf(each), ...renderBackup(each)];
+  const known = previous && !hasPipeline ? objectsOf(previous).map(objectKey) : [];
   return deletedObjects(
     ports,
-    supportingObjectsOf(spec).filter((object) => known.includes(objectKey(object))),
+    objectsOf(spec).filter((object) => known.includes(objectKey(object))),
   );
 }

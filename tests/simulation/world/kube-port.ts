@@ -160,8 +160,8 @@ export class SimulatedKube implements KubePort {
     if (kind === "Node") return this.world.room.node();
     if (kind === "Lease") return this.world.lease;
     if (kind === "Job") return this.world.jobs.get(name);
-    if (kind === "CronJob" || kind === "StorageClass") return this.world.surroundings.get(`${kind}/${name}`);
-    if (["Service", "PodDisruptionBudget", "NetworkPolicy"].includes(kind)) {
+    if (kind === "StorageClass") return this.world.surroundings.get(`${kind}/${name}`);
+    if (["Service", "PodDisruptionBudget", "NetworkPolicy", "CronJob"].includes(kind)) {
       const { surroundings, people } = this.world;
       const areMade =
         workload ||

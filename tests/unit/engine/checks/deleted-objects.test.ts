@@ -19,3 +19,13 @@ test("no member restarts without the Service that gives it its name", async () =
   await expect(scenario.once(plainSpec(3, { rollout: { restart: "1" } }))).rejects.toThrow("db-pods does not exist");
   expect(scenario.invariants.evictions).toEqual([]);
 });
+
+test("a deleted CronJob is a change, because no snapshots are taken", async () => {
+  const spec = plainSpec(3, { backup: { schedule: "@daily" } });
+  const scenario = await Scenario.settled(spec);
+  scenario.world.people.deletedSurroundings.add("CronJob/db");
+  expect(await scenario.faults.run((ports) => preview(ports, spec, scenario.state))).toMatchObject({
+    warnings: [expect.stringContaining("CronJob data/db does not exist. Run `pulumi up --refresh`")],
+    changed: ["membership"],
+  });
+});

@@ -89,9 +89,9 @@ describe("undefined is the same as an absent key", () => {
 async function declared(Component, isPreview: boolean, argsWith: (unknown: unknown) => object) {
   const registered = {};
   const newResource = ({ type, name, inputs }) => {
-    // The first two follow from whether an argument is an Output.
+    // The first two, and Prerequisites, follow from whether an argument is an Output.
     const { __awaits, __createsNoObjects, __provider, ...others } = inputs;
-    registered[`${type} ${name}`] = others;
+    if (!type.endsWith(":Prerequisites")) registered[`${type} ${name}`] = others;
     const made = { privateKeyPem: "key", privateKeyPemPkcs8: "key", publicKeyPem: "key", certRequestPem: "request" };
     const own = { __ownerId: "id", __trustRevision: "1", __fingerprint: "1" };
     return { id: name, state: { ...inputs, ...made, ...own, certPem: CA_A } };

@@ -2,6 +2,7 @@ export { afterRestarts } from "./after-restarts";
 export { allSteps } from "./all-steps";
 export { FailureWatch, isDown, isFailing, isStuck } from "./down";
 export { detectEdits } from "./edits";
+export { handoverBefore } from "./handover";
 export { refuseUnhealthy } from "./health";
 export { type MemberState, memberStates } from "./member-states";
 export { endedAlarms, raisesQuota } from "./no-space";
@@ -16,7 +17,7 @@ export { CannotStart, Rollback } from "./rollback";
 export { hasImage, imageOf, runningRelease } from "./running-release";
 export { deployedVersion, reportedVersion } from "./running-version";
 export { sameStage } from "./stages";
-export { nextToRestart, transferee } from "./turns";
+export { nextToRestart } from "./turns";
 export { awaitAnswer, prepareVersion, restarts, settleVersion } from "./version-steps";
 export {
   type LiveVersions,

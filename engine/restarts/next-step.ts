@@ -2,8 +2,9 @@ import type { Scheme } from "../../config";
 import { peerScheme, type Stage } from "../../manifests";
 import { createdAfter } from "../members";
 import type { RestartAction } from "../plan";
+import { handoverBefore } from "./handover";
 import type { MemberState } from "./member-states";
-import { nextToRestart, toRegisterFirst, transferee } from "./turns";
+import { nextToRestart, toRegisterFirst } from "./turns";
 
 /** The target of a rolling restart. */
 export interface RestartTarget {
@@ -18,7 +19,7 @@ export interface RestartState {
   members: MemberState[];
   /** Name of the leader; absent if it is not known. */
   leader?: string | undefined;
-  /** The members whose data differs from the majority's. A member that falls behind gets a copy of the leader's data. */
+  /** The members whose data differs from the majority's. */
   odd?: string[];
   /** Whether this rolling restart has set its template. */
   templateSet: boolean;
@@ -57,14 +58,9 @@ export function nextStep(state: RestartState, target: RestartTarget): NextStep |
   return next && { ...turnOf(next, state, target), when: "in turn" };
 }
 
-function turnOf(next: MemberState, { members, leader, odd = [] }: RestartState, target: RestartTarget): RestartAction {
-  if (leader !== undefined && (next.name === leader || (next.ready && odd.includes(leader)))) {
-    const successor = transferee(
-      members.filter(({ name }) => !odd.includes(name)),
-      leader,
-    );
-    if (successor) return { kind: "move-leader", member: leader, successor: successor.name };
-  }
+function turnOf(next: MemberState, { members, leader, odd }: RestartState, target: RestartTarget): RestartAction {
+  const handover = handoverBefore(next, members, leader, odd);
+  if (handover) return handover;
   // If no member is ready, no member can accept the registration.
   const canRegister = members.some(({ ready }) => ready);
   if (canRegister && !hasTargetUrl(next, target)) return { kind: "register-both", member: next.name };

@@ -2,13 +2,13 @@ import { pickSuccessor } from "../members";
 
 /** What determines a member's place in the order of a rolling restart. */
 
-interface Candidate {
+export interface Candidate {
   name: string;
   ordinal: number;
   ready: boolean;
 }
 
-type Voter = Candidate & { voter: boolean; createdAt?: number | undefined };
+export type Voter = Candidate & { voter: boolean; createdAt?: number | undefined };
 
 /**
  * The members to register under both schemes before the template changes the peer URL scheme. There are enough of them

@@ -114,6 +114,20 @@ test("a replacement stops if the leader's data goes bad during the copy, and sta
   expect([damagedMembers(world), world.raft.voters.length]).toEqual([[odd], 3]);
 });
 
+test.each(["db-0", "db-1", "db-2"])(
+  "%s does not lead while others are defragmented, if its data differs",
+  async (odd) => {
+    const stack = await Stack.running();
+    const { world } = stack;
+    damageData(world, odd);
+    const leaders = [];
+    jest.spyOn(stack.scenario.invariants, "defragmenting").mockImplementation(() => void leaders.push(leaderOf(world)));
+    await stack.succeed({ defragment: "1" });
+    expect(leaders).toHaveLength(3);
+    expect(leaders).not.toContain(odd);
+  },
+);
+
 test("two odd members of five are replaced in turn, and neither is copied from", async () => {
   const stack = await Stack.running({ replicas: 5 });
   const { world } = stack;

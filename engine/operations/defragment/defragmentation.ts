@@ -10,7 +10,7 @@ import {
   untilAnswered,
   watchingMemberProgress,
 } from "../../cluster";
-import { HealthCheck, moveLeader, NO_SPACE, readHealth } from "../../members";
+import { comparedOf, compareRecently, HealthCheck, moveLeader, NO_SPACE, oddMembers, readHealth } from "../../members";
 import type { MaintenanceStep } from "../../plan";
 import { ANY_FAILURE, expected, type LivePod, type MemberStorage } from "../../ports";
 import { changeLedger, withEntry } from "../../requests";
@@ -36,6 +36,8 @@ export class Defragmentation {
   /** The members that have been defragmented; undefined until the history is compacted. */
   private defragmented: string[] | undefined;
   private announced: MaintenanceStep | undefined;
+  /** The members whose data differs; undefined until they are compared. */
+  private odd: string[] | undefined;
 
   constructor(
     private readonly cluster: Cluster,
@@ -78,10 +80,14 @@ export class Defragmentation {
     if (typeof verdict === "string") return verdict;
     const { members, leader } = verdict;
     this.journal.leads(leader);
+    if (!this.odd) {
+      const groups = await compareRecently(this.cluster, comparedOf(verdict.voters));
+      this.odd = typeof groups === "string" ? [] : oddMembers(groups);
+    }
     const pods = await this.cluster.pods();
     const alarms = needsAlarms(this.task) ? await this.cluster.alarms(pods) : [];
     const observed = { pods, members, leader, alarms, defragmented: this.defragmented };
-    return { pods, health, state: maintenanceState(this.cluster.spec, observed, this.task) };
+    return { pods, health, state: { ...maintenanceState(this.cluster.spec, observed, this.task), odd: this.odd } };
   }
 
   /** Returns what to wait for, or undefined if the step is done. */

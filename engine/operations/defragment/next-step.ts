@@ -1,11 +1,13 @@
 import type { MaintenanceStep } from "../../plan";
-import { type MemberState, nextToRestart, transferee } from "../../restarts";
+import { handoverBefore, type MemberState, nextToRestart } from "../../restarts";
 
 /** The state of the members during a defragmentation. */
 export interface MaintenanceState {
   members: Pick<MemberState, "name" | "ordinal" | "ready" | "voter" | "createdAt">[];
   /** Name of the leader; absent if it is not known. */
   leader?: string | undefined;
+  /** The members whose data differs from the majority's. */
+  odd?: string[];
   /** Number of revisions to keep. */
   keep: number;
   /** Names of the members that have been defragmented; absent until the history is compacted. */
@@ -30,9 +32,7 @@ export function nextMaintenanceStep(state: MaintenanceState): MaintenanceStep | 
     leader,
   );
   if (!next) return isFull ? { kind: "disarm" } : undefined;
-  const successor = next.name === leader ? transferee(members, next.name) : undefined;
-  if (successor) return { kind: "move-leader", member: next.name, successor: successor.name };
-  return { kind: "defragment", member: next.name };
+  return handoverBefore(next, members, leader, state.odd) ?? { kind: "defragment", member: next.name };
 }
 
 /** The state after a step. */

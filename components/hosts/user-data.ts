@@ -62,10 +62,12 @@ export function declareUserData(
     return earlierUserData(parent, others, { rollCall: chosen ?? hosts.withPlaceholders.rollCall, user });
   });
   const replaced = ifPresent(pulumi.output(keys.rollout)).then((rollout) => withoutToken(rollout?.replace ?? ""));
+  // A resource that `--target` skips must follow those that it depends on in the state, or Pulumi takes them for duplicates.
+  const issued = knownOf(pulumi.output([sources.ca, sources.leaves]));
   const all = names.map((host, ordinal): Stashed => {
     const given = Promise.all([stored, earlier]).then(([own, others]) => own[ordinal] ?? others.get(host));
     // Pulumi reads the input again if it replaces the Stash. That may cost the machine, so the member must be replaced too.
-    const kept = Promise.all([given, stored, replaced]).then(([data, own, member]) =>
+    const kept = Promise.all([given, stored, replaced, issued]).then(([data, own, member]) =>
       own[ordinal] && member === host ? undefined : data,
     );
     const input = pulumi.secret(

@@ -1,4 +1,5 @@
-import type { EtcdSpec, HostsSpec } from "../../config";
+import { isIPv4 } from "node:net";
+import { type EtcdSpec, type HostSpec, type HostsSpec, PEER_PORT } from "../../config";
 import { closedBootstrap, openBootstrap } from "../bootstrap";
 import { finalStage } from "../stages";
 import { bootstrapFile, type HostFile, layoutOf } from "./layout";
@@ -67,6 +68,23 @@ function rollCall(spec: EtcdSpec, ordinal: number, trustRevision: string | undef
  */
 const STRANGER = "cluster ID mismatch|rejected connection.*(certificate|TLS handshake)";
 
+/**
+ * A shell function that lists the recent connections to the peer port. A plaintext port does not log callers that use TLS,
+ * and a host that is alone expects no call at all. The kernel prints an IPv4 address in little-endian hexadecimal.
+ */
+function callers({ listenAddress }: HostSpec): string {
+  const hex = (part: number | string, digits = 2): string => Number(part).toString(16).padStart(digits, "0");
+  const isOne = isIPv4(listenAddress) && listenAddress !== "0.0.0.0";
+  const address = isOne
+    ? listenAddress
+        .split(".")
+        .reverse()
+        .map((part) => hex(part))
+        .join("")
+    : "[0-9a-f]+";
+  return `callers() { grep -ohsiE ': ${address}:${hex(PEER_PORT, 4)} [0-9a-f]+:[0-9a-f]+' /proc/net/tcp /proc/net/tcp6 | grep -v ':0000$' || true; }`;
+}
+
 const AWAIT_UPDATE = [
   'if [ "$strangers" != 0 ]; then',
   'echo "a member of a running cluster has called this host. Replace this member, or run pulumi up"',
@@ -85,8 +103,10 @@ function foundingScript(spec: EtcdSpec, ordinal: number, trustRevision: string |
   const orStranger = listens ? `|${STRANGER}` : "";
   // After the election, the hosts of this roll call start their members, which are strangers too.
   const heard = spec.replicas === 1 ? 'cat "$room/said"' : `sed '/elected leader/q' "$room/said"`;
+  const watchesPort = listens && spec.replicas === 1 && !spec.tls;
   return shellScript([
     ...PUT,
+    ...(watchesPort ? [callers(hosts.members[ordinal]!), "earlier=$(callers)"] : []),
     `has_data() { ls ${quote(log)}/*.wal >/dev/null 2>&1; }`,
     `is_new() { [ ! -e ${quote(bootstrap)} ] && ! has_data; }`,
     "close() {",
@@ -110,6 +130,7 @@ function foundingScript(spec: EtcdSpec, ordinal: number, trustRevision: string |
     // Give the other hosts time to see the leader.
     "if is_new; then sleep 3; fi",
     ...(listens ? [`strangers=$(${heard} | grep -cE "${STRANGER}" || true)`] : []),
+    ...(watchesPort ? ['if callers | grep -qvxF "$earlier"; then strangers=1; fi'] : []),
     "end_call; trap - EXIT TERM",
     ...(listens ? AWAIT_UPDATE : []),
     "fi",

@@ -226,6 +226,11 @@ function describeStable(): void {
 
     const guide = readFileSync(join(repository, "docs/hosts-recovery.md"), "utf8");
     await stack.shell(/^ *pulumi stack export .*import$/m.exec(guide)![0]);
+    // The third machine still runs its member, and could leave the program unnoticed now.
+    const unprotected = await stack.refused("--skip-preview");
+    expect(unprotected).toContain("no longer depends on etcd-2");
+    stack.edit({ ", { protect });": ", { protect });" });
+    await stack.shell(/`(pulumi state protect .*?)`/.exec(unprotected)![1]!);
     await stack.up("--skip-preview");
     expect(deletedNames()).toEqual([]);
     expect((await stack.entries()).filter((entry) => entry.delete)).toEqual([]);

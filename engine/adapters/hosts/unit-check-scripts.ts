@@ -104,7 +104,9 @@ function listenerTests({ service }: HostsSpec, unit: string): string[] {
     `  ss -Hltnp "sport = :$2" 2>/dev/null | tr -d "[]" | while read -r _ _ _ at _ users; do`,
     `    case $1:\${at%:*} in 0.0.0.0:* | :::* | "$1:$1" | "$1:0.0.0.0" | "$1:*") ;; *) continue ;; esac`,
     "    holder=$(echo \"$users\" | sed -n 's/.*pid=\\([0-9]*\\).*/\\1/p')",
-    `    if [ -e "/proc/\${holder:-none}/cgroup" ] && ! grep -qsE ${quote(`/${service}(-founding)?[.]service$`)} "/proc/$holder/cgroup"; then echo "port $2"; fi`,
+    `    if [ ! -e "/proc/\${holder:-none}/cgroup" ] || grep -qsE ${quote(`/${service}(-founding)?[.]service$`)} "/proc/$holder/cgroup"; then continue; fi`,
+    // A roll call that has just ended has no cgroup any more.
+    '    if ss -Hltnp "sport = :$2" 2>/dev/null | grep -q "pid=$holder,"; then echo "port $2"; fi',
     "  done",
     "}",
     ...[...places].map((place) => `listens ${place}`),

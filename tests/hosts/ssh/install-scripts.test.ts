@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { Client } from "ssh2";
 import { carryOutHosts, verifyMembership } from "../../../engine";
 import { Cluster } from "../../../engine/cluster/cluster";
-import { installScript } from "../../../manifests";
+import { firstBootScript } from "../../../manifests";
 import { findEtcd } from "../../integration/adapters/etcd/etcd-process";
 import { type Leaf, TestAuthority } from "../../integration/adapters/etcd/tls-material";
 import { HostsCluster } from "./cluster";
@@ -42,7 +42,7 @@ describeWithHosts(
     test("the script installs and starts the member, and can run twice", async () => {
       const { spec, owner, ca, leaves } = request();
       const [host] = cluster.hosts;
-      writeFileSync(join(host!.folder, "install.sh"), installScript(spec, 0, { ca: ca!, leaves }, owner));
+      writeFileSync(join(host!.folder, "install.sh"), firstBootScript(spec, 0, { ca: ca!, leaves }, owner));
       host!.inside(`sh ${host!.folder}/install.sh`);
       await verifyMembership(new Cluster(cluster.ports(spec), spec));
       host!.inside(`sh ${host!.folder}/install.sh`);
@@ -65,9 +65,10 @@ describeWithHosts(
       expect(outcome).toMatchObject({ steps: preview.plan, restarts: [] });
       expect(await cluster.plan(request())).toEqual([]);
       const [host] = cluster.hosts;
-      host!.inside(`sh ${host!.folder}/install.sh`);
-      // The script restarts the only member, and does not wait for it.
-      await verifyMembership(new Cluster(cluster.ports(request().spec), request().spec));
+      const files = () => host!.inside("find /etc/etcd /etc/systemd/system -type f -printf '%p %i\\n'");
+      const before = files();
+      expect(host!.inside(`sh ${host!.folder}/install.sh`)).toMatch(/^etcd-0 is already installed/);
+      expect(files()).toBe(before);
       expect(await cluster.plan(request())).toEqual([]);
       expect(host!.inside("cat /etc/etcd/pulumi-etcd/bootstrap.env")).toContain('STATE="existing"');
     });

@@ -7,7 +7,7 @@ import { EngineReport } from "../../../components/providers/report";
 import { fromWire, toWire } from "../../../components/state/wire";
 import { parseHosts } from "../../../config";
 import { Channel } from "../../../engine/adapters/etcd/client";
-import { installScript } from "../../../manifests";
+import { firstBootScript } from "../../../manifests";
 import { eventually, findEtcd } from "../../integration/adapters/etcd/etcd-process";
 import { TestAuthority } from "../../integration/adapters/etcd/tls-material";
 import { recordedRestartDifference } from "../../previewed-restarts";
@@ -179,12 +179,18 @@ export class HostsStack {
     for (const ordinal of ordinals) this.hosts[ordinal].inside(`${stop}; ${remove}; systemctl daemon-reload`);
   }
 
-  runScripts(...ordinals) {
+  /** The user data that a machine would get now. */
+  scriptOf(ordinal, render = firstBootScript) {
     const { spec, ca, leaves } = this.inputs({});
-    for (const ordinal of ordinals) {
-      const script = Buffer.from(installScript(spec, ordinal, ca && { ca, leaves }, this.owner)).toString("base64");
-      this.hosts[ordinal].inside(`echo ${script} | base64 -d | sh`);
-    }
+    return render(spec, ordinal, ca && { ca, leaves }, this.owner);
+  }
+
+  run(machine, script) {
+    return this.hosts[machine].inside(`echo ${Buffer.from(script).toString("base64")} | base64 -d | sh`);
+  }
+
+  runScripts(...ordinals) {
+    for (const ordinal of ordinals) this.run(ordinal, this.scriptOf(ordinal));
   }
 
   /** The steps of docs/hosts-recovery.md, but for the start. `asked`: a member that serves. */

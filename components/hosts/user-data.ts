@@ -3,6 +3,7 @@ import { type ParsedHosts, withCode, withoutToken } from "../../config";
 import { firstBootScript, smallCloudInit } from "../../manifests";
 import type { EtcdHostsKeys } from "../arguments/hosts-args";
 import { mapInput } from "../arguments/inputs";
+import { afterOrigins } from "../arguments/origins";
 import type { ReadArgs } from "../arguments/read-args";
 import { runError } from "../arguments/run-error";
 import { dependingOn } from "../resources/depending-on";
@@ -73,7 +74,7 @@ export function declareUserData(
     const input = pulumi.secret(
       kept.then((data) => data ?? render(hosts, ordinal, sources)),
     ) as pulumi.Output<UserData>;
-    const opts = ownChild({ parent, dependsOn: [identity], ignoreChanges: ["input"] });
+    const opts = afterOrigins(ownChild({ parent, dependsOn: [identity], ignoreChanges: ["input"] }));
     const stash = new pulumi.Stash(`${name}${suffixOf(host)}`, { input }, opts);
     // A Stash has no output under Pulumi's mocks, or if `--target` skips its creation.
     const stashed = ifPresent(stash.output as pulumi.Output<UserData>).then((data) =>

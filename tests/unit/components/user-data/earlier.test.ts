@@ -73,3 +73,14 @@ describe.each([
     expect(installScripts!["etcd-0"]).toContain("Installs the etcd member etcd-0");
   });
 });
+
+test.each([
+  ["0.4.0", ["enable --no-reload", "daemon-reload", "restart --no-block"]],
+  ["0.3.0", ["daemon-reload", "enable", "restart --no-block"]],
+])("the script of a single host from %s keeps its order of commands", async (release, order) => {
+  const { stack, last, args } = recorded(release);
+  const { hosts } = last.__spec;
+  last.__spec = { ...last.__spec, replicas: 1, hosts: { ...hosts, members: hosts.members.slice(0, 1) } };
+  const { installScripts } = await stack.run(args);
+  expect(installScripts!["etcd-0"]!.match(/(?<=^systemctl )\S+( --\S+)?/gm)).toEqual(order);
+});

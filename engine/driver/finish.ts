@@ -93,8 +93,10 @@ async function settle(
 ): Promise<MembershipFacts | undefined> {
   const needed = hasPipeline ? [] : supportingObjectsOf(cluster.spec);
   const deleted = early(cluster.retry("the Services to be read", () => deletedObjects(cluster.ports, needed)));
-  await closeBootstrap(cluster);
-  await cluster.retry("the objects to be annotated", () => keepFromPruning(cluster, hasPipeline === true));
+  await Promise.all([
+    closeBootstrap(cluster),
+    cluster.retry("the objects to be annotated", () => keepFromPruning(cluster, hasPipeline === true)),
+  ]);
   await markVolumes(cluster);
   if (!hasPipeline) await removeBackupAccount(cluster);
   const missing = await deleted;

@@ -2,6 +2,7 @@ export { close, type HostsRequest, type HostsWork, handOverLeaves, install, take
 export { checkHosts, LEFT_ALARMS } from "./adoption";
 export { isForming } from "./bootstrap";
 export { destroyHosts } from "./destroy";
+export { awaitFounding } from "./founding";
 export { checkGivenCertificates, handedProblems } from "./handed";
 export { assertHostsAnswer, blameLostData, memberTroubles } from "./health";
 export { type HandedCertificates, handedLifetimes } from "./lifetimes";

@@ -21,9 +21,18 @@ export class CertificateFiles implements HostsCertificates {
     this.#spec = spec;
   }
 
-  /** From the first host that has it. */
+  /** From the first host that has a current one. */
   async leaf(_cluster: Named, name: string): Promise<SecretMaterial | undefined> {
-    return (await this.#each((host) => this.#readLeaf(host, name))).find((leaf) => leaf !== undefined);
+    const all = await this.#each((host) => this.#readLeaf(host, name));
+    return (await this.#current(all, (leaf) => leaf?.certificate)).find((leaf) => leaf !== undefined);
+  }
+
+  /** If the hosts disagree, leaves out those without data: a new machine has the files of its old install script. */
+  async #current<T>(byHost: T[], contentOf: (each: T) => string | undefined): Promise<T[]> {
+    if (new Set(byHost.flatMap((each) => contentOf(each) ?? [])).size < 2) return byHost;
+    const states = await this.#each((host) => host.state());
+    const ofMembers = byHost.filter((_, index) => states[index]!.logHead);
+    return ofMembers.some(contentOf) ? ofMembers : byHost;
   }
 
   async leafOnAll(name: string, except: string[] = []): Promise<SecretMaterial | undefined> {
@@ -57,7 +66,10 @@ export class CertificateFiles implements HostsCertificates {
 
   /** If the hosts' bundles differ after an interrupted write, returns their union. The next update then rewrites them. */
   async bundle(): Promise<Record<string, string> | undefined> {
-    const all = await this.#each(async (host) => sectionsOf(await host.ssh.run(readFolderScript(host.layout().trust))));
+    const read = await this.#each(async (host) =>
+      sectionsOf(await host.ssh.run(readFolderScript(host.layout().trust))),
+    );
+    const all = await this.#current(read, (files) => files[TRUST_BUNDLE_KEY]);
     const bundles = new Set(all.flatMap((files) => files[TRUST_BUNDLE_KEY] ?? []));
     const foreign = await this.#foreignBundle();
     if (bundles.size === 0) return foreign;

@@ -173,7 +173,9 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
       const binary = lacksBinary ? [{ host: name, path: dirname(this.#spec.binary), source: "binary.file" }] : [];
       const folders = [...new Set(lost.map(dirname))].map((folder) => {
         const inFolder = lost.filter((path) => dirname(path) === folder);
-        const source = this.#hosts.find((_, other) => inFolder.every((path) => states[other]!.files.includes(path)));
+        const sources = this.#hosts.filter((_, other) => inFolder.every((path) => states[other]!.files.includes(path)));
+        // A host without data may have the files of an old install script.
+        const source = sources.find((host) => states[this.#hosts.indexOf(host)]!.logHead) ?? sources[0];
         return { host: name, path: folder, ...(source && { source: source.name }) };
       });
       return [...binary, ...folders];

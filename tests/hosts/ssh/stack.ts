@@ -18,7 +18,7 @@ export const BOOTSTRAP = "/etc/etcd/pulumi-etcd/bootstrap.env";
 /** Calls the provider of `EtcdHosts` as Pulumi does, and does to the hosts what operators and accidents do. */
 export class HostsStack {
   readonly cluster;
-  readonly authority = new TestAuthority("hosts");
+  authority = new TestAuthority("hosts");
   /** The program's arguments, apart from the hosts. */
   args = {};
   owner = "";
@@ -26,7 +26,7 @@ export class HostsStack {
   /** What the last preview has printed. */
   printed = "";
   /** That of clients. */
-  readonly leaf;
+  leaf;
   /** Those of the members, by their list of hosts. */
   private readonly leaves = new Map();
   private readonly etcdCalls = jest.spyOn(Channel.prototype, "call");
@@ -43,6 +43,14 @@ export class HostsStack {
     for (const channel of this.etcdCalls.mock.contexts) channel.close();
     await this.cluster.remove();
     this.authority.remove();
+  }
+
+  /** The next update rotates the CA. */
+  newAuthority() {
+    this.authority.remove();
+    this.authority = new TestAuthority(randomUUID());
+    this.leaves.clear();
+    this.leaf = this.cluster.leaf(this.authority, "client");
   }
 
   loseState() {

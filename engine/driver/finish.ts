@@ -94,10 +94,9 @@ async function settle(
   const needed = hasPipeline ? [] : supportingObjectsOf(cluster.spec);
   const deleted = early(cluster.retry("the Services to be read", () => deletedObjects(cluster.ports, needed)));
   await Promise.all([
-    closeBootstrap(cluster),
+    closeBootstrap(cluster).then(() => markVolumes(cluster)),
     cluster.retry("the objects to be annotated", () => keepFromPruning(cluster, hasPipeline === true)),
   ]);
-  await markVolumes(cluster);
   if (!hasPipeline) await removeBackupAccount(cluster);
   const missing = await deleted;
   if (missing.length > 0) throw new CodedError("ETCD_CHANGED_EXTERNALLY", missing.join("\n"));

@@ -29,7 +29,5 @@ export async function keepFromPruning(cluster: KubeCluster, hasPipeline: boolean
     const annotations = againstPruning(object.metadata.annotations);
     if (Object.keys(annotations).length > 0) await cluster.ports.kube.patchMetadata(object, { annotations });
   };
-  await Promise.all(others.map(annotate));
-  // The PVCs come last, because an update is due for as long as they lack the annotations.
-  await Promise.all(own.map(annotate));
+  await Promise.all([...own, ...others].map(annotate));
 }

@@ -42,7 +42,7 @@ const firstOf = (state: State): State =>
           urn,
           {
             type,
-            outputs: { __knownAs: _, __recorded: __, ...outputs },
+            outputs: { __knownAs: _, __recorded: __, __unprovenNamespaces: ___, ...outputs },
           },
         ]) => [urn, { type, outputs }],
       ),

@@ -328,7 +328,7 @@ export interface HostRolloutArgs {
   lockTimeout?: pulumi.Input<string> | undefined;
   /** An arbitrary token, such as a date. Changing or removing it triggers a rolling restart without any other change. */
   restart?: pulumi.Input<string | number> | undefined;
-  /** Replaces one member whose data is lost or damaged, or whose host gets a new `address`. Set it to the member's name, such as `etcd-1`. The member is removed, the data on its host is deleted, and it rejoins and resyncs from its peers. Each value is applied once: to repeat it, append a token, as in `etcd-1/2026-01-01`. All other members must be healthy. */
+  /** Replaces one member whose data is lost or damaged, or whose host gets a new `address`. Set it to the member's name, such as `etcd-1`. The member is removed, the data on its host is deleted, and it rejoins and resyncs from its peers. Each value is applied once: to repeat it, append a token, as in `etcd-1/2026-01-01`. All other members must be healthy. If the members have different data and no majority agrees, name the member to copy from, as in `etcd-1/from-etcd-0`. */
   replace?: pulumi.Input<string> | undefined;
   /** Recovers a cluster that has permanently lost quorum. Set it to the name of the member whose data you want to keep, such as `etcd-1`. Writes that reached only the lost members are lost. The other hosts may get new addresses in the same update. Requires `etcdutl` next to etcd. Each value is applied once: to repeat it, append a token, as in `etcd-1/2026-01-01`. */
   recover?: pulumi.Input<string> | undefined;

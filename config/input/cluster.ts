@@ -316,7 +316,7 @@ export const clusterConfig = z.strictObject({
     replace: text(REPLACED)
       .optional()
       .describe(
-        "Replaces one member whose data is lost or damaged. Set it to the member's name, such as `etcd-1`. The member is removed, its volume is deleted, and it rejoins and resyncs from its peers. Each value is applied once: to repeat the replacement, append a token, as in `etcd-1/2026-01-01`. All other members must be healthy.",
+        "Replaces one member whose data is lost or damaged. Set it to the member's name, such as `etcd-1`. The member is removed, its volume is deleted, and it rejoins and resyncs from its peers. Each value is applied once: to repeat the replacement, append a token, as in `etcd-1/2026-01-01`. All other members must be healthy. If the members have different data and no majority agrees, name the member to copy from, as in `etcd-1/from-etcd-0`.",
       ),
     recover: text(REPLACED)
       .optional()

@@ -222,7 +222,7 @@ const rollout = section({
   replace: text(REPLACED)
     .optional()
     .describe(
-      "Replaces one member whose data is lost or damaged, or whose host gets a new `address`. Set it to the member's name, such as `etcd-1`. The member is removed, the data on its host is deleted, and it rejoins and resyncs from its peers. Each value is applied once: to repeat it, append a token, as in `etcd-1/2026-01-01`. All other members must be healthy.",
+      "Replaces one member whose data is lost or damaged, or whose host gets a new `address`. Set it to the member's name, such as `etcd-1`. The member is removed, the data on its host is deleted, and it rejoins and resyncs from its peers. Each value is applied once: to repeat it, append a token, as in `etcd-1/2026-01-01`. All other members must be healthy. If the members have different data and no majority agrees, name the member to copy from, as in `etcd-1/from-etcd-0`.",
     ),
   recover: text(REPLACED)
     .optional()

@@ -5,6 +5,7 @@ import { Cluster, Journal, refuse, withLease } from "../cluster";
 import {
   afterMembershipChange,
   assertHostsAnswer,
+  awaitFounding,
   blameLostData,
   type ClusterPresence,
   checkGivenCertificates,
@@ -204,6 +205,7 @@ export async function carryOutHosts(
   const { spec } = withCas(request);
   // Check the hosts before taking the Lease, which is a file on the first host.
   await checkHosts(ports, { ...request, spec });
+  if (!earlier) await awaitFounding(new Cluster(ports, spec));
   await readPresence(ports, request, earlier?.spec);
   return withLease(ports, request.spec, request.holder, async (guarded) => {
     const journal = new Journal(guarded, spec);

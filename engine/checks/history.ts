@@ -13,10 +13,10 @@ export function historyProblems(
   spec: EtcdSpec,
   previous: EtcdSpec | undefined,
 ): CodedProblem[] {
-  if (!spec.defaulted?.includes("retention")) return [];
+  const usual = spec.settings?.autoCompaction?.retention;
+  if (usual === undefined || !spec.defaulted?.includes("retention")) return [];
   const running = pods.map(({ flags }) => flags).filter((flags) => flags !== undefined);
   const last = (workload && templateFlags(workload)) ?? (previous && chosenFlags(previous));
-  const usual = spec.settings!.autoCompaction!.retention;
   const longer = (running.length > 0 || !last ? running : [last]).find((flags) => keptSeconds(flags) > seconds(usual));
   if (!longer) return [];
   const [kept, value] = describe(longer);

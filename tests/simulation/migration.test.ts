@@ -65,7 +65,8 @@ describe("the etcd of another StatefulSet", () => {
     expect(reverted.recorded).toEqual([]);
     expect(reverted.preview.notes.join()).toMatch(/StatefulSet old have left the cluster, and cannot come back/);
     // Afterwards it is a cluster like any other.
-    await scenario.once(tlsSpec());
+    await expect(scenario.once(tlsSpec())).rejects.toThrow("settings.autoCompaction.retention: is not set");
+    await scenario.once(tlsSpec(3, { settings: { autoCompaction: { retention: "1h" } } }));
     scenario.checkReached(tlsSpec());
     scenario.verify();
   });

@@ -17,7 +17,7 @@ test.each<[string, Setup, object]>([
   ["nothing else", {}, {}],
   ["a setting in extraArgs", { flags: { "quota-backend-bytes": "2" } }, { extraArgs: { "quota-backend-bytes": "1" } }],
   ["a setting in settings", { flags: { "quota-backend-bytes": "8589934592" } }, { settings: { quota: "8Gi" } }],
-  ["a retention that the program names", {}, { defaults: 2, settings: { autoCompaction: { retention: "1h" } } }],
+  ["a retention that the program names", { flags: { "auto-compaction-retention": "0" } }, { settings: { autoCompaction: { retention: "1h" } } }],
   ["a variable in extraEnv", { environment: ["GOGC=50"] }, { extraEnv: [{ name: "GOGC", value: "50" }] }],
   ["every address", {}, { hosts: [{ name: "node0", address: IP, listenAddress: "0.0.0.0" }] }],
   [
@@ -58,11 +58,11 @@ test.each<[string, Setup, object, object]>([
   ],
   ["a TLS flag", { flags: { "tls-min-version": "TLS1.3" } }, {}, { tls: { minVersion: "TLS1.3" } }],
   ["a variable", { environment: ["GOMAXPROCS=2"] }, {}, { extraEnv: [{ name: "GOMAXPROCS", value: "2" }] }],
-  ["its history", {}, { defaults: 2 }, { settings: { autoCompaction: { retention: "0" } } }],
+  ["its history", { flags: { "auto-compaction-retention": "0" } }, {}, { settings: { autoCompaction: { retention: "0" } } }],
   [
     "its retention",
     { flags: { "auto-compaction-retention": "8" } },
-    { defaults: 2 },
+    {},
     { settings: { autoCompaction: { retention: "8" } } },
   ],
   [
@@ -293,7 +293,7 @@ test("after one block, any members are refused without another, or keep their fl
         "initial-advertise-peer-urls": anyOf(scheme, 2380, "IP", "10.1.0.N", "db-N.example.org"),
         "data-dir": fc.constantFrom("/data", "/data/N"),
         "max-txn-ops": fc.constantFrom("256", "256", "25N"),
-        "auto-compaction-retention": fc.constantFrom("8", "30m"),
+        "auto-compaction-retention": fc.constantFrom("0", "8", "30m"),
         "log-level": fc.constant("warn"),
       },
       { requiredKeys: [] },
@@ -305,7 +305,7 @@ test("after one block, any members are refused without another, or keep their fl
   const property = fc.property(installations, ([scheme, flags]) => {
     const on = (i: number) =>
       JSON.parse(JSON.stringify(flags).replaceAll("IP", ADDRESSES[i]).replaceAll("N", String(i)));
-    const { edits, texts, spec } = three((i) => ({ flags: on(i) }), { defaults: 2 }, scheme).pasted();
+    const { edits, texts, spec } = three((i) => ({ flags: on(i) }), {}, scheme).pasted();
     expect(edits).toEqual([]);
     if (texts.length > 0) return;
     adopted += 1;
@@ -319,7 +319,7 @@ test("after one block, any members are refused without another, or keep their fl
         "auto-compaction-retention": "0",
         ...hostFlags(spec, i, { stage: finalStage(spec), trustRevision: undefined }),
       };
-      const before = { "auto-compaction-retention": "0", ...usualFlags(i, scheme), ...on(i) };
+      const before = { ...usualFlags(i, scheme), ...on(i) };
       for (const flag of Object.keys(before).filter((each) => !/-file$|token$/.test(each)))
         expect([flag, outside(after[flag])]).toEqual([flag, outside(before[flag])]);
     }

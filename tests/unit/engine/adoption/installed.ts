@@ -27,6 +27,7 @@ export function usualFlags(ordinal: number, scheme: string): Record<string, stri
   }));
   return Object.assign(
     { name: `node${ordinal}`, "data-dir": "/var/lib/etcd", "initial-cluster-token": "installed" },
+    { "auto-compaction-retention": "1h" },
     { "listen-client-urls": url(2379), "advertise-client-urls": url(2379) },
     { "listen-peer-urls": url(2380), "initial-advertise-peer-urls": url(2380) },
     ...planes,

@@ -131,7 +131,7 @@ describe("clients have written on since an update was interrupted", () => {
     const save = "restore: save the present data as another snapshot";
     expect(planned).toContain(save);
     expect(recorded).toContain(save);
-    // Verified, saved; verified and saved again, written.
-    expect([before, after]).toEqual([2, 5]);
+    // Verified, saved; verified and saved again, three volumes read, the last writes saved, written, two volumes read.
+    expect([before, after]).toEqual([2, 11]);
   });
 });

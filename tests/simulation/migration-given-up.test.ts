@@ -108,7 +108,7 @@ test("no member leaves if resources are replaced, or if migrate is removed in th
   await stack.up(moving());
   expect(stack.world.raft.members).toHaveLength(6);
   await stack.up(moving(3, true));
-  await stack.up(plainSpec());
+  await stack.up(plainSpec(3, { settings: { autoCompaction: { retention: "1h" } } }));
   stack.checkReached(plainSpec());
   stack.verify();
 });

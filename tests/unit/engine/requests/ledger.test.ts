@@ -99,7 +99,10 @@ const OPERATIONS: Record<string, (stack: Stack, token: string) => Partial<Config
 describe.each([...Object.keys(OPERATIONS), "migration"])("directly after a %s", (first) => {
   test.each(Object.keys(OPERATIONS))("comes a %s", async (second) => {
     const stack = await (first === "migration"
-      ? Stack.running({ migrate: { statefulSet: "old", removeOld: true } }, { old: 3 })
+      ? Stack.running(
+          { migrate: { statefulSet: "old", removeOld: true }, settings: { autoCompaction: { retention: "0" } } },
+          { old: 3 },
+        )
       : Stack.running({ replicas: first === "shrink" ? 4 : 3 }));
     for (const [index, operation] of [OPERATIONS[first], OPERATIONS[second]].entries()) {
       if (!operation) continue;

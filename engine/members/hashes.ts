@@ -1,32 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
-import { CALL_DEADLINE_MS, type Cluster, timeFor, untilAnswered } from "../cluster";
-import { type DataHash, expected, type HashAnswer, type LivePod, type MemberStatus } from "../ports";
-import type { Voter } from "./health";
+import { CALL_DEADLINE_MS, type Cluster } from "../cluster";
+import { type DataHash, expected, type HashAnswer, type LivePod } from "../ports";
+import { type Compared, nameOf } from "./compared";
+import { type Handover, Hasher, leads } from "./hasher";
 
 /** The names of members, grouped by their data. There is one group if they all agree. */
 export type Groups = string[][];
-
-/** A voter's pod. */
-export interface Compared extends LivePod {
-  /** The member's name, which differs from the pod's if its host was removed from the config. */
-  member?: string;
-  /** Saves a round trip if a health check has just read it. */
-  status?: MemberStatus | undefined;
-}
-
-export function comparedOf(voters: Voter[] = []): Compared[] {
-  return voters.map(({ pod, status }) => ({ ...pod, status }));
-}
-
-export function nameOf({ name, member = name }: Compared): string {
-  return member;
-}
-
-/**
- * A member applies no writes while it computes a hash. Above this size that takes long enough to notice, so the members
- * take turns.
- */
-const SMALL_BYTES = 64 * 1024 ** 2;
 
 /** How long a difference must last. A compaction that is still deleting can change a hash, but then keeps changing it. */
 const LASTS_MS = 1000;
@@ -38,12 +17,22 @@ const ATTEMPTS = 3;
  * Compares the keys and the history of these voters at one revision. Returns the reason if it cannot tell, which never
  * means that they agree.
  */
-export async function compareHashes(cluster: Cluster, pods: Compared[]): Promise<Groups | string> {
+export async function compareHashes(cluster: Cluster, pods: Compared[], handover?: Handover): Promise<Groups | string> {
+  const hasher = new Hasher(cluster, pods, handover);
+  const result = await findGroups(cluster, hasher, pods);
+  // Each transfer may drop a write, so a new leader stays if all is well. Callers that compare only two have a plan for
+  // the one that leads.
+  const mayStay = typeof result !== "string" && result.length === 1 && pods.length > 2;
+  const problem = mayStay ? undefined : await hasher.handBack();
+  return problem ? `the leadership has not returned after the comparison of their data: ${problem}` : result;
+}
+
+async function findGroups(cluster: Cluster, hasher: Hasher, pods: Compared[]): Promise<Groups | string> {
   try {
     const groups: Groups = [];
     let rest = pods;
     for (let failures = 0; rest.length > 1;) {
-      const others = await findOthers(cluster, rest, rest === pods && failures === 0);
+      const others = await findOthers(cluster, hasher, rest, rest === pods && failures === 0);
       if (!others && ++failures === ATTEMPTS) return "their data could not be compared: it is compacted too often";
       if (!others) continue;
       groups.push(
@@ -60,14 +49,26 @@ export async function compareHashes(cluster: Cluster, pods: Compared[]): Promise
   }
 }
 
-/** The members that differ from the one with the newest revision. Undefined if the data has changed meanwhile. */
-async function findOthers(cluster: Cluster, pods: Compared[], isFirst: boolean): Promise<Compared[] | undefined> {
+/** The members that differ from one of them, or undefined if the data has changed meanwhile. */
+async function findOthers(
+  cluster: Cluster,
+  hasher: Hasher,
+  pods: Compared[],
+  isFirst: boolean,
+): Promise<Compared[] | undefined> {
   const statuses = await Promise.all(
     pods.map(async (pod) => ({ pod, ...((isFirst && pod.status) || (await cluster.status(pod))) })),
   );
-  const [first, ...rest] = statuses.toSorted((a, b) => Number(b.revision - a.revision)).map(({ pod }) => pod);
-  const hasher = new Hasher(cluster, Math.max(...statuses.map(({ size = 0 }) => size)));
+  hasher.noteSizes(statuses);
+  // The first member must have the newest revision. If they take turns, the leader comes last, so a follower catches up.
+  const newestFirst = statuses.toSorted((a, b) => Number(b.revision - a.revision));
+  const order = hasher.takesTurns ? newestFirst.toSorted((a, b) => Number(leads(a)) - Number(leads(b))) : newestFirst;
+  const [first, ...later] = order.map(({ pod }) => pod);
+  if (hasher.takesTurns) await catchUp(cluster, [first!], 0);
   const reference = (await hasher.read(first!, undefined)) as DataHash;
+  // These have applied writes that the first member lacks for good.
+  const ahead = order.filter((status) => status.revision > reference.revision).map(({ pod }) => pod);
+  const rest = later.filter((pod) => !ahead.includes(pod));
   // Asked for the revision of a compaction, a member answers from a cache, unless it has restarted since.
   const revision = reference.revision > reference.compactRevision ? reference.revision : undefined;
   const answers = await hasher.each(rest, async (pod) => {
@@ -76,9 +77,10 @@ async function findOthers(cluster: Cluster, pods: Compared[], isFirst: boolean):
     await catchUp(cluster, [pod], 0);
     return hasher.read(pod, revision);
   });
-  const others = rest.filter((pod) => !isDeepStrictEqual(answers.get(pod), reference));
+  const unequal = rest.filter((pod) => !isDeepStrictEqual(answers.get(pod), reference));
+  const others = [...ahead, ...unequal];
   // A member that has caught up, and still lacks the revision, has lost writes.
-  const suspects = others.filter((pod) => answers.get(pod) !== "future");
+  const suspects = unequal.filter((pod) => answers.get(pod) !== "future");
   if (suspects.length === 0) return others;
   if (suspects.some((pod) => isCompacted(answers.get(pod)!, revision))) return undefined;
   // Each member then has every write and compaction that another had. If no answer changes, none was merely behind.
@@ -101,25 +103,4 @@ async function catchUp(cluster: Cluster, pods: LivePod[], pauseMs: number): Prom
   const { clock, etcd } = cluster.ports;
   await clock.sleep(pauseMs);
   await Promise.all(pods.map(async (pod) => etcd.memberList(await cluster.address(pod), CALL_DEADLINE_MS)));
-}
-
-/** Asks members for hashes, at a pace that suits the size of their database. */
-class Hasher {
-  constructor(
-    private readonly cluster: Cluster,
-    private readonly size: number,
-  ) {}
-
-  async read(pod: LivePod, revision: bigint | undefined): Promise<HashAnswer> {
-    const { cluster, size } = this;
-    const call = cluster.ports.etcd.hash(await cluster.address(pod), revision, CALL_DEADLINE_MS + timeFor(size));
-    return size > SMALL_BYTES ? untilAnswered(cluster, call, `${pod.name} is hashing its data`) : call;
-  }
-
-  async each(pods: LivePod[], read: (pod: LivePod) => Promise<HashAnswer>): Promise<Map<LivePod, HashAnswer>> {
-    const answers = new Map<LivePod, HashAnswer>();
-    for (const turn of this.size > SMALL_BYTES ? pods.map((pod) => [pod]) : [pods])
-      await Promise.all(turn.map(async (pod) => answers.set(pod, await read(pod))));
-    return answers;
-  }
 }

@@ -1,5 +1,6 @@
 export { awaitCaches, CACHED_MS, cachedForMs, createdAfter, pickSuccessor, waitOut } from "./ages";
 export { causeLines, remedyAmong, remedyFor } from "./causes";
+export { type Compared, comparedOf } from "./compared";
 export { DialLog } from "./dial-log";
 export { awaitNames, awaitPeerResolvable } from "./dials";
 export {
@@ -10,7 +11,7 @@ export {
   oddMembers,
   sourceIn,
 } from "./differences";
-export { type Compared, comparedOf, compareHashes, type Groups } from "./hashes";
+export { compareHashes, type Groups } from "./hashes";
 export { type ClusterHealth, NO_SPACE, readHealth, unreadyPods, type Voter } from "./health";
 export { HealthCheck, mayVote, votingHealth } from "./health-check";
 export { addLearner, letJoin, notJoined, promote } from "./joining";

@@ -21,7 +21,7 @@ const DEADLINE_MS = 4000;
 export async function moveLeader(
   health: HealthCheck,
   step: { member: string; successor: string },
-  journal: Journal,
+  journal: Pick<Journal, "leads">,
   pod?: LivePod,
   log?: DialLog,
 ): Promise<string | undefined> {
@@ -47,7 +47,7 @@ export async function moveLeaderWithoutDials(
   cluster: Cluster,
   from: Voter,
   to: Voter,
-  journal: Journal,
+  journal: Pick<Journal, "leads">,
 ): Promise<void> {
   await cluster.ports.etcd.moveLeader(await cluster.address(from.pod), to.id, DEADLINE_MS);
   journal.leads(to.pod.name);
@@ -102,7 +102,11 @@ async function missingDials(
  * One successful dial does not guarantee the next, which may use another DNS server. If that one fails, the previous
  * leader takes over again, which resets every lease to its full TTL. Returns the members that could not dial.
  */
-async function handOver(cluster: Cluster, { from, to, followers }: Handover, journal: Journal): Promise<string[]> {
+async function handOver(
+  cluster: Cluster,
+  { from, to, followers }: Handover,
+  journal: Pick<Journal, "leads">,
+): Promise<string[]> {
   const move = (leader: Voter, successor: Voter): Promise<void> =>
     moveLeaderWithoutDials(cluster, leader, successor, journal);
   await move(from, to);

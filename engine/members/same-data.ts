@@ -1,8 +1,10 @@
 import { describeProblem } from "../../config";
 import { type Cluster, FatalError } from "../cluster";
 import type { LivePod, Ports } from "../ports";
+import { type Compared, comparedOf, nameOf } from "./compared";
 import { allows, differenceProblem, type MemberChange } from "./differences";
-import { type Compared, comparedOf, compareHashes, type Groups, nameOf } from "./hashes";
+import type { Handover } from "./hasher";
+import { compareHashes, type Groups } from "./hashes";
 import type { HealthCheck } from "./health-check";
 
 /** A step is attempted several times a second, and every comparison delays clients. */
@@ -22,14 +24,18 @@ interface Comparison {
 const comparisons = new WeakMap<Ports, Map<string, Comparison>>();
 
 /** Like `compareHashes`, but reuses a result of the last seconds. */
-export async function compareRecently(cluster: Cluster, pods: Compared[]): Promise<Groups | string> {
+export async function compareRecently(
+  cluster: Cluster,
+  pods: Compared[],
+  handover?: Handover,
+): Promise<Groups | string> {
   const { clock } = cluster.ports;
   const known = comparisons.get(cluster.ports) ?? new Map<string, Comparison>();
   comparisons.set(cluster.ports, known);
   const key = String(pods.map(({ name, uid }) => `${name} ${uid}`).sort());
   const [last, start, paused] = [known.get(key), clock.monotonic(), clock.paused?.()];
   if (last && start < last.until && last.paused === paused) return last.result;
-  const result = await compareHashes(cluster, pods);
+  const result = await compareHashes(cluster, pods, handover);
   const end = clock.monotonic();
   known.set(key, { result, paused, until: end + (typeof result === "string" ? REST * (end - start) : HOLDS_MS) });
   return result;
@@ -58,7 +64,7 @@ export async function checkSameData(health: HealthCheck, change: CheckedChange):
     const isVoter = verdict.members.some((member) => member.name === name && !member.isLearner);
     if (isVoter && pod?.ready && !voters.has(name)) voters.set(name, { ...pod, member: name });
   }
-  const groups = await compareFor(cluster, [...voters.values()], change);
+  const groups = await compareFor(cluster, [...voters.values()], change, health);
   if (typeof groups === "string" || allows(groups, change)) return groups;
   throw new FatalError("ETCD_DATA_CORRUPT", describeProblem(await differenceProblem(cluster, groups, change)));
 }
@@ -67,11 +73,16 @@ export async function checkSameData(health: HealthCheck, change: CheckedChange):
  * If two or more stay and agree, they are a majority, whatever the change's own member has. It may be too damaged to
  * answer, so it is asked only if its data could decide.
  */
-export async function compareFor(cluster: Cluster, voters: Compared[], change: MemberChange): Promise<Groups | string> {
+export async function compareFor(
+  cluster: Cluster,
+  voters: Compared[],
+  change: MemberChange,
+  handover: Handover,
+): Promise<Groups | string> {
   const staying = voters.filter((pod) => nameOf(pod) !== change.member);
-  const groups = await compareRecently(cluster, staying);
+  const groups = await compareRecently(cluster, staying, handover);
   const isDecided = typeof groups === "string" || (groups.length === 1 && staying.length > 1);
   if (isDecided || staying.length === voters.length) return groups;
-  const all = await compareRecently(cluster, voters);
+  const all = await compareRecently(cluster, voters, handover);
   return typeof all === "string" && staying.length > 1 ? groups : all;
 }

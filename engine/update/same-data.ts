@@ -22,7 +22,7 @@ export async function checkMemberData(planning: Planning): Promise<Part> {
   // As in `removeMember`.
   const isDown = !voters.some(({ member }) => member === step.member);
   if (step.kind === "remove" && step.during !== "replace" && isDown) return {};
-  const groups = await compareFor(cluster, voters, change);
+  const groups = await compareFor(cluster, voters, change, "never");
   if (typeof groups !== "string" && !allows(groups, change)) refuse([await differenceProblem(cluster, groups, change)]);
   return {};
 }

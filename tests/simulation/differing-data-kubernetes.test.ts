@@ -153,6 +153,61 @@ test("a restore is a way out if all members differ, and keeps the data of each",
   await stack.verifyHealthy();
 });
 
+describe("a database that takes seconds to hash", () => {
+  /** Returns, for each hash, whether its member was the leader. */
+  function slowDown(world) {
+    const { hash, status } = SimulatedEtcd.prototype;
+    const led = [];
+    jest.spyOn(SimulatedEtcd.prototype, "status").mockImplementation(async function (...call) {
+      return { ...(await status.apply(this, call)), size: 4e9 };
+    });
+    jest.spyOn(SimulatedEtcd.prototype, "hash").mockImplementation(function (address, ...rest) {
+      led.push(address.pod === leaderOf(world));
+      world.timeline.advance(4000);
+      return hash.call(this, address, ...rest);
+    });
+    return led;
+  }
+
+  test("is never hashed by the leader, which would renew no leases meanwhile", async () => {
+    const story = await GitOpsStory.running();
+    const { world } = story;
+    const led = slowDown(world);
+    const transfers = jest.spyOn(world.raft, "moveLeader");
+    await story.update({ replicas: 4 }, { isPreview: true });
+    expect([led, transfers.mock.calls]).toEqual([[false, false], []]);
+    await story.update({});
+    expect([led.length, transfers.mock.calls.length]).toEqual([5, 1]);
+    await story.update({ rollout: { restart: "1" } });
+    await story.update({ rollout: { restart: "1" }, replicas: 2 });
+    expect([idsOf(world).length, led.includes(true)]).toEqual([2, false]);
+    story.verify();
+  });
+
+  test.each(["follower", "leader"])("has its odd %s named and replaced", async (role) => {
+    const story = await GitOpsStory.running();
+    const { world } = story;
+    const [leader, led] = [leaderOf(world), slowDown(world)];
+    const odd = role === "leader" ? leader : followersOf(world)[0];
+    damageData(world, odd);
+    await expect(story.update({})).rejects.toThrow(differs(odd));
+    expect(leaderOf(world)).toBe(leader);
+    await story.update({ rollout: { replace: odd } });
+    expect([damagedMembers(world), led.includes(true)]).toEqual([[], false]);
+  });
+
+  test("is copied to a lost member from the chosen one", async () => {
+    const stack = await Stack.running();
+    const { world } = stack;
+    const [odd, good, lost] = [leaderOf(world), ...followersOf(world)];
+    const led = slowDown(world);
+    damageData(world, odd);
+    stack.harm("lost", Number(lost.at(-1)));
+    await stack.succeed({ replace: `${lost}/from-${good}` });
+    expect([damagedMembers(world), led.includes(true)]).toEqual([[odd], false]);
+  });
+});
+
 test("members that cannot be compared keep their data, and fail the scheduled job", async () => {
   const story = await GitOpsStory.running();
   const ids = idsOf(story.world);

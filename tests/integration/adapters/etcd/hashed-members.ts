@@ -23,8 +23,8 @@ export class HashedMembers {
     }));
     const ports = {
       etcd: new EtcdAdapter(loopback(members)),
-      kube: { ping: async () => {} },
-      clock: { monotonic: () => performance.now(), sleep },
+      kube: { pods: async () => this.pods, workload: async () => ({ generation: 1, observedGeneration: 1 }) },
+      clock: { now: Date.now, monotonic: () => performance.now(), sleep },
       report: {},
     };
     this.cluster = new Cluster(ports as unknown as Ports, parseSpec({ name: "etcd", namespace: "db" }).spec);
@@ -50,6 +50,15 @@ export class HashedMembers {
     await this.processes.restart(member, meanwhile, binary);
     await this.untilServing();
     this.clients[ordinal] = new Etcd3({ hosts: `http://127.0.0.1:${member.clientPort}` });
+  }
+
+  async lead(ordinal: number): Promise<void> {
+    const { cluster, pods } = this;
+    await eventually(async () => {
+      const statuses = await Promise.all(pods.map((pod) => cluster.status(pod)));
+      const leader = pods[statuses.findIndex(({ id, leader }) => id === leader)]!;
+      await cluster.ports.etcd.moveLeader(await cluster.address(leader), statuses[ordinal]!.id, 10_000);
+    });
   }
 
   /** Every member has then applied all earlier writes. */

@@ -92,6 +92,27 @@ describe.each<[EtcdBinary, EtcdBinary | undefined]>([
         expect(await members.compare()).toEqual(ODD);
       });
 
+      test.each([
+        ["nobody", 0n, SAME],
+        ["the leader", 1000n, ODD],
+      ])("hashes a slow database only on followers, if %s is ahead", async (_, shift, groups) => {
+        const last = await put("last", "1");
+        await members.untilServing();
+        if (shift) await members.restart(1, overwriting(revisionKey(last), revisionKey(last + shift)));
+        await members.lead(1);
+        const { etcd } = members.cluster.ports;
+        const [status, hash] = [etcd.status.bind(etcd), etcd.hash.bind(etcd)];
+        const led: boolean[] = [];
+        etcd.status = async (...call) => ({ ...(await status(...call)), size: 4e9 });
+        etcd.hash = async (address, ...rest) => {
+          const { id, leader } = await status(address, 10_000);
+          led.push(id === leader);
+          await sleep(1600);
+          return hash(address, ...rest);
+        };
+        expect([await members.compare(), led]).toEqual([groups, shift ? [false, false] : [false, false, false]]);
+      });
+
       test("needs the root user once authentication is on, and does not count a refusal as equal", async () => {
         const client = members.clients[0]!;
         await client.role("root").create();

@@ -17,7 +17,11 @@ test.each<[string, Setup, object]>([
   ["nothing else", {}, {}],
   ["a setting in extraArgs", { flags: { "quota-backend-bytes": "2" } }, { extraArgs: { "quota-backend-bytes": "1" } }],
   ["a setting in settings", { flags: { "quota-backend-bytes": "8589934592" } }, { settings: { quota: "8Gi" } }],
-  ["a retention that the program names", { flags: { "auto-compaction-retention": "0" } }, { settings: { autoCompaction: { retention: "1h" } } }],
+  [
+    "a retention that the program names",
+    { flags: { "auto-compaction-retention": "0" } },
+    { settings: { autoCompaction: { retention: "1h" } } },
+  ],
   ["a variable in extraEnv", { environment: ["GOGC=50"] }, { extraEnv: [{ name: "GOGC", value: "50" }] }],
   ["every address", {}, { hosts: [{ name: "node0", address: IP, listenAddress: "0.0.0.0" }] }],
   [
@@ -58,7 +62,12 @@ test.each<[string, Setup, object, object]>([
   ],
   ["a TLS flag", { flags: { "tls-min-version": "TLS1.3" } }, {}, { tls: { minVersion: "TLS1.3" } }],
   ["a variable", { environment: ["GOMAXPROCS=2"] }, {}, { extraEnv: [{ name: "GOMAXPROCS", value: "2" }] }],
-  ["its history", { flags: { "auto-compaction-retention": "0" } }, {}, { settings: { autoCompaction: { retention: "0" } } }],
+  [
+    "its history",
+    { flags: { "auto-compaction-retention": "0" } },
+    {},
+    { settings: { autoCompaction: { retention: "0" } } },
+  ],
   [
     "its retention",
     { flags: { "auto-compaction-retention": "8" } },

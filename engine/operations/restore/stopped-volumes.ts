@@ -1,7 +1,7 @@
 import { mostData } from "../../../config";
 import { type StoppedVolume, TRIAL_HOST } from "../../../manifests";
 import { CALL_DEADLINE_MS, type Cluster, overdue, timeFor } from "../../cluster";
-import { tolerate } from "../../ports";
+import { ANY_FAILURE, expected, isFailure, tolerate } from "../../ports";
 import type { Position } from "../../requests";
 import { Replay, stoppedAt } from "./replay";
 import type { RestoreTarget } from "./target";
@@ -65,8 +65,9 @@ class Readers {
     const { clock } = cluster.ports;
     let enoughAt: number | undefined;
     const look = async (): Promise<{ done: undefined } | string> => {
-      const results = await Promise.allSettled(this.open.map((volume) => this.poll(volume)));
-      for (const result of results) if (result.status === "rejected") throw result.reason;
+      const failures = await Promise.all(this.open.map((volume) => this.poll(volume)));
+      // An outage says nothing about the volumes.
+      for (const failure of failures) if (isFailure(failure, "unreached")) throw failure;
       if (areEnough?.([...done.values()])) enoughAt ??= clock.monotonic();
       const [open] = this.open;
       const isOver = enoughAt !== undefined && clock.monotonic() - enoughAt >= PATIENCE_MS;
@@ -88,10 +89,16 @@ class Readers {
     return this.volumes.filter(({ name }) => !this.done.has(name));
   }
 
-  private async poll(volume: StoppedVolume): Promise<void> {
-    const found = await this.look(volume);
+  /** Returns a failed call instead of throwing it, so that it does not hold up the other volumes. */
+  private async poll(volume: StoppedVolume): Promise<Error | undefined> {
+    const found = await this.look(volume).catch((error) => expected(error, ...ANY_FAILURE));
+    if (found instanceof Error) {
+      this.reasons.set(volume.name, found.message);
+      return found;
+    }
     if (typeof found === "string") this.reasons.set(volume.name, found);
     else this.done.set(volume.name, { ...volume, ...found });
+    return undefined;
   }
 
   private async look(volume: StoppedVolume): Promise<Omit<Reading, keyof StoppedVolume> | string> {

@@ -79,7 +79,8 @@ const MAY_USE = {
   "engine/summary": ["config", "manifests", ...engine("cluster", "checks", "update", "users")],
   "engine/driver": [
     ...BASE,
-    ...engine("certificates", "checks", "data", "hosts", "operations/peers", "sources", "summary", "update", "users"),
+    ...engine("certificates", "checks", "data", "hosts", "members", "operations/peers", "sources", "summary"),
+    ...engine("update", "users"),
   ],
   "engine/adapters": ["config", "manifests", "engine/x509", "engine/adoption"],
   components: ["config", "manifests", "engine", "engine/adapters"],

@@ -1,4 +1,4 @@
-import { watchNamespaces } from "./resources/declared-namespaces";
+import { watchNamespaces } from "./options/declared-namespaces";
 
 export type * from "./arguments/args";
 export type * from "./arguments/hosts-args";

@@ -3,9 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { runError } from "../arguments/run-error";
 import type { Connection, ProviderRef } from "../providers";
 import { settingText } from "../state/provider-settings";
-import { NAMESPACE } from "./declared-namespaces";
 import { ifPresent, knownOf } from "./known";
 import { warnIfKubeconfigIsLogged } from "./logged-secrets";
+import { NAMESPACE } from "./namespace-origin";
 
 /** Arguments of a `@pulumi/kubernetes` provider. They exist as properties, although its class does not declare them. */
 const PROPERTIES = [

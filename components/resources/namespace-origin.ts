@@ -1,10 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { originsOf } from "../arguments/detached";
 import { isDeferred } from "../arguments/inputs";
-import { NAMESPACE } from "./declared-namespaces";
 import { dependingOn } from "./depending-on";
 import { ifPresent, knownOf } from "./known";
 import { stateIfReadable } from "./own-state";
+
+export const NAMESPACE = "kubernetes:core/v1:Namespace";
 
 /**
  * The `replacesNamespace` input of a component's first resource; undefined unless the `namespace` argument comes from a

@@ -1,8 +1,11 @@
-import type { Finish } from "../../engine";
+import type { FailureCode } from "../../config";
 import type { NearOutages } from "./outputs";
 
 /** The output that makes the program fail, so that a scheduled update alerts someone. A string is `ETCD_OUTAGE_NEAR`. */
-export function nearOutagesOutput(found: string[] | Finish["outages"], at: number): NearOutages | undefined {
+export function nearOutagesOutput(
+  found: (string | { code: FailureCode; text: string })[],
+  at: number,
+): NearOutages | undefined {
   const outages = found.map((each) => (typeof each === "string" ? { code: NEAR, text: each } : each));
   if (outages.length === 0) return undefined;
   const codes = outages.map(({ code }) => code);

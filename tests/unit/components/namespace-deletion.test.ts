@@ -1,8 +1,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { watchNamespaces } from "../../../components/options/declared-namespaces";
+import { unprovenNamespaces } from "../../../components/options/namespace-deletion";
 import { assertNamespaceStays } from "../../../components/providers/namespace-deletion";
-import { watchNamespaces } from "../../../components/resources/declared-namespaces";
-import { unprovenNamespaces } from "../../../components/resources/namespace-deletion";
 import { exportState } from "../../../components/state/exported";
 
 jest.mock("../../../components/state/exported");

@@ -160,6 +160,8 @@ describe("volumes of members that have left", () => {
   test("are kept and marked, and the other members can be recreated without them", async () => {
     const claims = await shrunk();
     expect(claims.objects.get("data-db-4")?.metadata.annotations).toEqual({
+      "argocd.argoproj.io/compare-options": "IgnoreExtraneous",
+      "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
       "pulumi-etcd/member-left": "1970-01-01T00:00:00.000Z",
     });
     expect(await checkVolumes(new Cluster(claims.ports(), plainSpec(3)))).toEqual([]);

@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { internalsOf } from "../options/internals";
-
-export const NAMESPACE = "kubernetes:core/v1:Namespace";
+import { NAMESPACE } from "../resources/namespace-origin";
+import { internalsOf } from "./internals";
 
 export interface DeclaredNamespace {
   resource: pulumi.Resource;

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { describeProblem } from "../../config";
 import { readingArgsOf, runError } from "../arguments/run-error";
+import { ifPresent } from "../resources/known";
+import { NAMESPACE, namespacesOf } from "../resources/namespace-origin";
+import { stateIfReadable } from "../resources/own-state";
 import { deletableNamespaceProblem } from "../state/deletable-namespace";
-import { declaredNamespaces, isKept, NAMESPACE } from "./declared-namespaces";
-import { ifPresent } from "./known";
-import { namespacesOf } from "./namespace-origin";
-import { stateIfReadable } from "./own-state";
+import { declaredNamespaces, isKept } from "./declared-namespaces";
 
 interface Home {
   /** The component's name. */

@@ -1,9 +1,8 @@
-import type { FailureCode } from "../../config";
 import type { NearOutages } from "./outputs";
 
 /** The output that makes the program fail, so that a scheduled update alerts someone. A string is `ETCD_OUTAGE_NEAR`. */
 export function nearOutagesOutput(
-  found: (string | { code: FailureCode; text: string })[],
+  found: (string | { code: NonNullable<NearOutages["codes"]>[number]; text: string })[],
   at: number,
 ): NearOutages | undefined {
   const outages = found.map((each) => (typeof each === "string" ? { code: NEAR, text: each } : each));

@@ -3,6 +3,7 @@ import { dirname } from "node:path";
 import { withCode } from "../config";
 import { digestOf, type Lock } from "./lock";
 import { readDecoded } from "./text-file";
+import { updateCommand } from "./update-command";
 
 const FORMAT = 1;
 const NOTE = "pulumi-etcd-update writes this file. Commit it, and do not edit it.";
@@ -23,18 +24,12 @@ export class LockFileError extends Error {
 }
 
 export function missingLock(path: string): LockFileError {
-  const fix =
-    "If the cluster runs, check out the file, or run `npx pulumi-etcd-update --write-lock`. Otherwise set `new: true` (for pulumi-etcd-synth: --new)";
+  const fix = `If the cluster runs, check out the file, or run ${updateCommand("--write-lock")}. Otherwise set \`new: true\` (for pulumi-etcd-synth: --new)`;
   return new LockFileError(path, "does not exist", fix, true);
 }
 
 function damaged(path: string, what: string): LockFileError {
-  return new LockFileError(
-    path,
-    what,
-    "Run `npx pulumi-etcd-update --write-lock`, which writes it from the cluster",
-    true,
-  );
+  return new LockFileError(path, what, `Run ${updateCommand("--write-lock")}, which writes it from the cluster`, true);
 }
 
 /** Undefined if there is no such file. Throws `LockFileError`. */

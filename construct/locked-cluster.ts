@@ -17,6 +17,7 @@ import { isBootstrap, issuedSecrets, type Lock, markedObjects, newLock } from ".
 import { LockFileError, missingLock, readLock, writeLock } from "./lock-file";
 import { missingObjects, outputsOf, trustOf } from "./objects";
 import type { MissingObject } from "./types";
+import { updateCommand } from "./update-command";
 
 /** The definition of a cluster with a lock file, from a cdk8s app or a stack file. */
 export interface LockedSource {
@@ -125,14 +126,14 @@ function* noticesOf(
   isNew: boolean,
 ): Iterable<ConfigProblem> {
   if (!lock) {
-    const next = spec.backup?.restore ? ", apply, and run `npx pulumi-etcd-update`, which restores the snapshot" : "";
+    const next = spec.backup?.restore ? `, apply, and run ${updateCommand()}, which restores the snapshot` : "";
     yield problem("lock", source.lock, "was created for a new cluster", `Commit it${next}`);
   } else if (!same(lock.spec, spec)) {
     const rule = "has a different config, so these objects do not contain your changes";
-    yield problem("lock", source.lock, rule, "Run `npx pulumi-etcd-update`, which changes the running cluster");
+    yield problem("lock", source.lock, rule, `Run ${updateCommand()}, which changes the running cluster`);
   }
   if (!isNew || !lock?.serial) return;
-  const fix = `Remove it. If the data is lost, apply these objects, and then either name a snapshot in backup.restore.snapshot and run \`npx pulumi-etcd-update\`, or add --start-empty to that command for an empty cluster`;
+  const fix = `Remove it. If the data is lost, apply these objects, and then either name a snapshot in backup.restore.snapshot and run ${updateCommand()}, or add --start-empty to that command for an empty cluster`;
   yield problem("new", true, "has no effect, because the lock file is of a cluster that has run", fix);
 }
 

@@ -1,5 +1,6 @@
 import { bugWarning, describeProblem, STACK_FILE_TERMS, useTerms, withTerms } from "../../config";
 import { renderLocked } from "../../construct/locked-cluster";
+import { stackTerms } from "../../construct/update-command";
 import { exitCodeOf, readOptions, type Streams, UserError } from "../shared";
 import { deleteRemoved, stackSource } from "./locked";
 import { refuseRemovedOptions } from "./removed-options";
@@ -42,7 +43,9 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   const { lock, output } = values;
   if (!lock) throw new UserError(lockRequired(stack));
   const source = stackSource(stack, { ...values, lock });
-  const { spec, objects, missing, notices } = renderLocked(source, values.new === true);
+  const { spec, objects, missing, notices } = withTerms(stackTerms(stack, lock), () =>
+    renderLocked(source, values.new === true),
+  );
   if (output === undefined) streams.out(toYaml(objects, missing));
   const leftovers = output === undefined ? [] : deleteRemoved(writeYaml(output, objects, missing), objects);
   const bugs = bugWarning(spec);

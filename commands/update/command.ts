@@ -1,9 +1,10 @@
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { relative, resolve } from "node:path";
-import { CDK8S_TERMS, ConfigError, durationSeconds, STACK_FILE_TERMS, useTerms } from "../../config";
+import { CDK8S_TERMS, ConfigError, durationSeconds, useTerms } from "../../config";
 import { LockFileError, readLock, writeLock } from "../../construct/lock-file";
 import type { LockedSource } from "../../construct/locked-cluster";
+import { stackTerms } from "../../construct/update-command";
 import { codeOf, failureText, Refusal } from "../../engine";
 import { exitCodeOf, readOptions, type Streams, UserError } from "../shared";
 import { stackSource } from "../synth/locked";
@@ -63,7 +64,9 @@ async function updateCluster(args: string[], streams: Streams): Promise<void> {
     throw new UserError(`Unexpected argument '${positionals[0]}'. Put a command in quotes\n\n${USAGE}`);
   if (values["expect-no-changes"] && !values.preview) throw new UserError("--expect-no-changes needs --preview");
   const timeoutMs = timeoutOf(values.timeout);
-  const restoreTerms = useTerms(() => (values.stack === undefined ? CDK8S_TERMS : STACK_FILE_TERMS));
+  const restoreTerms = useTerms(() =>
+    values.stack === undefined ? CDK8S_TERMS : stackTerms(values.stack, values.lock ?? "FILE"),
+  );
   const terminal = new Terminal(streams);
   const apply = values.apply === undefined ? undefined : new ApplyCommand(values.apply);
   try {

@@ -2,6 +2,7 @@ import { CodedError, ConfigError, type EtcdSpec, keyName, problem, same, terms }
 import { digestOf, issuedSecrets, type Lock, lockIdOf, withBootstrap, workloadOf } from "../../construct/lock";
 import { LockFileError, missingLock } from "../../construct/lock-file";
 import { assertSameCluster, type LockedSource, wantedConfig } from "../../construct/locked-cluster";
+import { updateCommand } from "../../construct/update-command";
 import { Cluster, type KubeCluster, type KubePorts, type LiveWorkload } from "../../engine";
 import { type KubeObject, OWNER, objectKey } from "../../manifests";
 import { adopt, hasUnmarkedData, runs } from "./adoption";
@@ -87,7 +88,7 @@ async function compare(
     throw new LockFileError(
       source.lock,
       `belongs to a different cluster than the one at ${operator.server}`,
-      "Check the context of your kubeconfig. If it is right, delete the file and run `npx pulumi-etcd-update --write-lock`",
+      `Check the context of your kubeconfig. If it is right, delete the file and run ${updateCommand("--write-lock")}`,
     );
   const record = stored?.lock.id === id ? stored : undefined;
   const fitting = file && (await recordFor(cluster, workload, file, record));
@@ -95,7 +96,7 @@ async function compare(
     const isUnmarked = !stored && file.serial > 0 && (await hasUnmarkedData(cluster));
     return { ...(await fromFile(cluster, source, file, fitting)), stored, isUnmarked };
   }
-  if (!writesLock) throw new LockFileError(source.lock, staleText(file!, record), STALE_FIX);
+  if (!writesLock) throw new LockFileError(source.lock, staleText(file!, record), staleFix());
   const written = await fromCluster(cluster, workload, source, record);
   const { lock } = written;
   const rewrite = "write the lock file from the running cluster";
@@ -109,8 +110,9 @@ async function compare(
   };
 }
 
-const STALE_FIX =
-  "Pull the latest commit. If a revert has changed the file, run `npx pulumi-etcd-update --write-lock`, which writes it from the cluster";
+function staleFix(): string {
+  return `Pull the latest commit. If a revert has changed the file, run ${updateCommand("--write-lock")}, which writes it from the cluster`;
+}
 
 function staleText({ serial }: Lock, record: UpdateRecord | undefined): string {
   if (!record) return "has a different pod template than the cluster";

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { transformSync } from "@swc/core";
-import { Testing } from "cdk8s";
+import { Chart, Testing } from "cdk8s";
 import { EtcdCluster } from "../../../construct";
 
 const guide = readFileSync(join(__dirname, "../../../docs/gitops.md"), "utf8");
@@ -10,11 +10,12 @@ const checkout = mkdtempSync(join(tmpdir(), "checkout-"));
 afterAll(() => rmSync(checkout, { recursive: true }));
 beforeAll(() => jest.spyOn(console, "warn").mockImplementation(() => {}));
 
+const shop = () => new Chart(Testing.app(), "shop", { namespace: "shop" });
 const files = () => readdirSync(checkout).map((name) => [name, statSync(join(checkout, name)).mtimeMs]);
 
 describe("a user's test of a chart", () => {
   const lock = join(checkout, "etcd.lock.json");
-  beforeAll(() => new EtcdCluster(Testing.chart(), "etcd", { lock, new: true }));
+  beforeAll(() => new EtcdCluster(shop(), "etcd", { lock, new: true }));
 
   test("as in the guide sees the current props, and leaves the real lock file alone", () => {
     const [, example] = /^## Test a chart$.*?^```ts\n(.*?)^```$/ms.exec(guide);
@@ -33,7 +34,7 @@ describe("a user's test of a chart", () => {
 
   test.each([false, true])("only reads a committed lock file, and always gets the same objects (new: %s)", (isNew) => {
     const synthesize = () => {
-      const chart = Testing.chart();
+      const chart = shop();
       new EtcdCluster(chart, "etcd", { lock, new: isNew, replicas: 5 });
       return Testing.synth(chart);
     };

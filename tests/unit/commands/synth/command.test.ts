@@ -152,3 +152,12 @@ test("what Kubernetes would refuse is written only with --no-validate", async ()
   expect(await synth(bad)).toEqual({ code: 1, out: "", error });
   expect((await synth(bad, "--no-validate")).out).toContain("operator: exists");
 });
+
+test("the advice to run the update names the stack file and the lock file", async () => {
+  const [stack, { lock }] = [stackFile("advice.yaml", { replicas: 3 }), newCluster()];
+  const update = `npx pulumi-etcd-update --stack ${stack} --lock ${lock}`;
+  expect((await command(stack, "--lock", lock)).error).toContain(`\`${update} --write-lock\``);
+  await command(stack, "--lock", lock, "--new");
+  expect((await command(stackFile("advice.yaml", { replicas: 5 }), "--lock", lock)).error).toContain(`\`${update}\``);
+  expect((await command(stack, "--walk")).error).toContain("If the cluster has no lock file, move it to one first");
+});

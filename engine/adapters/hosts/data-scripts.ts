@@ -112,14 +112,11 @@ export function trialScript(hosts: HostsSpec, from: HostTrial["from"], place: Tr
   ]);
 }
 
-/** The reader runs the members' binary if the host has it, because the config's may be of another minor release. */
 export function readerScript(hosts: HostsSpec, unit: HostFile): string {
   return shellScript([
     ...PUT,
     ...lockData(hosts),
     ...putFile(unit),
-    `own=$(sed -n 's/^ExecStart=\\([^ ]*\\).*/\\1/p' ${quote(layoutOf(hosts).nextUnit)} 2>/dev/null || true)`,
-    `if [ -x "$own" ]; then sed -i "s|^ExecStart=[^ ]*|ExecStart=$own|" ${quote(unit.path)}; fi`,
     "systemctl daemon-reload",
     `systemctl restart ${quote(trialService(hosts))} 8<&-`,
   ]);

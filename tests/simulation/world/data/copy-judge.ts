@@ -50,6 +50,7 @@ export class CopyJudge {
 
   /** An update deletes a claim. */
   deleting(claim: string): void {
+    this.changing();
     const copies = this.world.volumes.contents();
     const own = copies.get(claim);
     if (!own || own.damaged || own.origin?.endsWith(".db")) return;

@@ -130,7 +130,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     session.recordedWorkload = news.recorded?.uids[news.recorded.names.indexOf(workloadName)];
     session.recorded = news.recorded;
     const adopts = step !== undefined;
-    if (coming) await assertHistoryKept(new Cluster(ports, coming));
+    if (coming) await assertHistoryKept(new Cluster(ports, coming), olds.ownerId === undefined);
     // This cannot be in `apply`: Pulumi also writes objects in updates where this resource has no diff.
     if (dryRun === false && news.coming) {
       await existing;

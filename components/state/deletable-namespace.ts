@@ -15,6 +15,6 @@ export function deletableNamespaceProblem(
     "namespace",
     namespace,
     `is the Namespace "${resource}" of this stack. Pulumi deletes it if it leaves the program or the stack is destroyed, and Kubernetes would delete ${loss} with it`,
-    `Declare that Namespace with the option { retainOnDelete: true }${then}. After one update, it can leave the program. See docs/pulumi.md (The namespace)`,
+    `Declare that Namespace with the option { retainOnDelete: true }${then}. See docs/pulumi.md (The namespace)`,
   );
 }

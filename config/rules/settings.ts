@@ -1,3 +1,4 @@
+import { fittingQuota } from "../capacity";
 import { durationSeconds, quantityValue } from "../formats";
 import { goInteger } from "../go-values";
 import type { ClusterConfig } from "../input";
@@ -124,7 +125,7 @@ function* quotaProblems({ settings, defaulted, storage: { size } }: EtcdSpec): I
   const quota = defaulted?.includes("quota") ? undefined : settings?.quota;
   if (quota === undefined || !(quantityValue(quota)! > quantityValue(size)!)) return;
   const rule = `must not be more than ${keyName("storage.size")}, which is ${size}: the volume would be full first, and members would stop`;
-  const fix = `Raise ${keyName("storage.size")}, or lower the quota. If you have enlarged the volumes since, set \`quota-backend-bytes\` in ${keyName("extraArgs")} instead, in bytes`;
+  const fix = `Raise ${keyName("storage.size")}, or lower the quota to ${fittingQuota(size) ?? "2Gi"}. If you have enlarged the volumes of a running cluster by hand, set \`quota-backend-bytes\` in ${keyName("extraArgs")} instead, in bytes`;
   yield problem("settings.quota", quota, rule, fix);
 }
 

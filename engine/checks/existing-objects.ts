@@ -19,6 +19,7 @@ import { type KubePorts, tolerate } from "../ports";
 import { supportingObjectsOf } from "./deleted-objects";
 import { MARK } from "./field-owners";
 import { at } from "./field-sets";
+import { foreignNamespace } from "./ownership";
 
 /**
  * Finds objects of ours that exist in Kubernetes but not in Pulumi's state. Pulumi must import them, because it refuses
@@ -137,6 +138,8 @@ function describe(live: KubeObject, wanted: KubeObject): ExistingObject {
 }
 
 function foreign(object: KubeObject): CodedProblem {
+  // The members may be running in it, so never suggest deleting it.
+  if (object.kind === "Namespace") return foreignNamespace(object.metadata.name);
   return {
     code: "ETCD_NAME_IN_USE",
     path: "etcd:name",

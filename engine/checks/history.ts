@@ -1,6 +1,6 @@
 import { type CodedProblem, chosenFlags, codedProblem, durationSeconds, type EtcdSpec } from "../../config";
 import { type KubeCluster, type Observation, refuse } from "../cluster";
-import { templateFlags } from "../data";
+import { markedFlags, templateFlags } from "../data";
 
 type Flags = Record<string, string>;
 
@@ -13,23 +13,35 @@ export function historyProblems(
   spec: EtcdSpec,
   previous: EtcdSpec | undefined,
 ): CodedProblem[] {
-  const usual = spec.settings?.autoCompaction?.retention;
-  if (usual === undefined || !spec.defaulted?.includes("retention")) return [];
+  if (!spec.defaulted?.includes("retention")) return [];
   const running = pods.map(({ flags }) => flags).filter((flags) => flags !== undefined);
   const last = (workload && templateFlags(workload)) ?? (previous && chosenFlags(previous));
-  const longer = (running.length > 0 || !last ? running : [last]).find((flags) => keptSeconds(flags) > seconds(usual));
+  return problemsOf(running.length > 0 || !last ? running : [last], spec, "the members keep");
+}
+
+function problemsOf(all: Flags[], spec: EtcdSpec, who: string): CodedProblem[] {
+  const usual = spec.settings?.autoCompaction?.retention;
+  if (usual === undefined) return [];
+  const longer = all.find((flags) => keptSeconds(flags) > seconds(usual));
   if (!longer) return [];
   const [kept, value] = describe(longer);
-  const rule = `is not set, and its default would delete all history older than ${usual}, but the members keep ${kept}`;
+  const rule = `is not set, and its default would delete all history older than ${usual}, but ${who} ${kept}`;
   const fix = `Set it to \`${usual}\` if no client reads or watches older revisions, or to ${value} to keep that`;
   return [codedProblem(null, "settings.autoCompaction.retention", undefined, rule, fix)];
 }
 
-/** For the start of an update, before any object is written. It reads the pods only if the template keeps more history. */
-export async function assertHistoryKept(cluster: KubeCluster): Promise<void> {
+/**
+ * For the start of an update, before any object is written. It reads the pods only if the template keeps more history.
+ * `isNew`: whether the state lacks the cluster, so that only its volumes may be left.
+ */
+export async function assertHistoryKept(cluster: KubeCluster, isNew: boolean): Promise<void> {
+  const { spec } = cluster;
+  if (!spec.defaulted?.includes("retention")) return;
   const workload = await cluster.workload();
-  if (historyProblems({ workload, pods: [] }, cluster.spec, undefined).length === 0) return;
-  refuse(historyProblems({ workload, pods: await cluster.pods() }, cluster.spec, undefined));
+  const left = isNew && !workload && (await markedFlags(cluster));
+  if (left) refuse(problemsOf([left], spec, "the volumes of a previous cluster may have"));
+  if (historyProblems({ workload, pods: [] }, spec, undefined).length === 0) return;
+  refuse(historyProblems({ workload, pods: await cluster.pods() }, spec, undefined));
 }
 
 function retentionOf(flags: Flags): string | undefined {

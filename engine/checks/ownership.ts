@@ -75,15 +75,17 @@ export async function assertOwnNamespace(ports: KubePorts, { namespace, name }: 
   const live = await ports.kube.get("v1", "Namespace", undefined, namespace);
   const { "app.kubernetes.io/managed-by": by, "app.kubernetes.io/instance": instance } = live?.metadata.labels ?? {};
   if (!live || (by === "pulumi-etcd" && instance === name)) return;
-  throw new Refusal([
-    {
-      code: "ETCD_NAME_IN_USE",
-      path: "etcd:createNamespace",
-      value: true,
-      rule: `the namespace ${namespace} already exists, and this cluster's stack did not create it`,
-      fix: `Set ${keyName("createNamespace")} to false to use the existing namespace, or choose another one in ${keyName("namespace")}`,
-    },
-  ]);
+  refuse([foreignNamespace(namespace)]);
+}
+
+export function foreignNamespace(namespace: string): CodedProblem {
+  return {
+    code: "ETCD_NAME_IN_USE",
+    path: "etcd:createNamespace",
+    value: true,
+    rule: `the namespace ${namespace} already exists, and this cluster did not create it`,
+    fix: `Set ${keyName("createNamespace")} to false to use the existing namespace, or choose another one in ${keyName("namespace")}`,
+  };
 }
 
 /**

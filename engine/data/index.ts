@@ -57,5 +57,14 @@ export {
   volumeState,
 } from "./volume-class";
 export { volumeSizeProblem } from "./volume-size";
-export { checkVolumes, hasLeft, isVerified, markLeft, markVolumes, PEER_SCHEME, usedVolumes } from "./volumes";
+export {
+  checkVolumes,
+  hasLeft,
+  isVerified,
+  markedFlags,
+  markLeft,
+  markVolumes,
+  PEER_SCHEME,
+  usedVolumes,
+} from "./volumes";
 export { hasWritten } from "./written";

@@ -1,4 +1,4 @@
-import { type CodedProblem, type EtcdSpec, keyName, memberName } from "../../config";
+import { type CodedProblem, chosenFlags, type EtcdSpec, keyName, memberName } from "../../config";
 import { finalStage, type KubeObject, peerScheme } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { readClaim, readClaims } from "./claim";
@@ -15,6 +15,11 @@ const MEMBERS = "pulumi-etcd/members";
  */
 const CLUSTER = "pulumi-etcd/cluster";
 
+/** The flags of `KEPT_FLAGS` that the member ran with, as JSON. */
+const FLAGS = "pulumi-etcd/flags";
+/** A cluster that is recreated on the volumes must not get other defaults for these. */
+const KEPT_FLAGS = /^(auto-compaction-(mode|retention)|quota-backend-bytes)$/;
+
 /** When the member whose data is in the volume left the cluster, RFC 3339. No member can use this data again. */
 const LEFT = "pulumi-etcd/member-left";
 
@@ -22,7 +27,9 @@ const LEFT = "pulumi-etcd/member-left";
 export async function markVolumes(cluster: KubeCluster): Promise<void> {
   const { spec } = cluster;
   const uid = await markedUid(cluster);
+  const flags = Object.entries(chosenFlags(spec)).filter(([name]) => KEPT_FLAGS.test(name));
   const annotations = {
+    [FLAGS]: JSON.stringify(Object.fromEntries(flags)),
     [PEER_SCHEME]: peerScheme(finalStage(spec)),
     [MEMBERS]: String(spec.replicas),
     ...(uid && { [CLUSTER]: uid }),
@@ -70,6 +77,16 @@ async function markedUid(cluster: KubeCluster): Promise<string | undefined> {
 export async function holdsCluster(cluster: KubeCluster): Promise<boolean> {
   const claims = await readMarks(cluster);
   return claims.some(({ scheme, ordinal }) => scheme !== undefined && ordinal < cluster.spec.replicas);
+}
+
+/**
+ * The retention and the quota with which a previous cluster ran on these volumes; undefined if none did. Earlier releases
+ * did not record them, which counts as etcd's own defaults.
+ */
+export async function markedFlags(cluster: KubeCluster): Promise<Record<string, string> | undefined> {
+  const marks = (await readClaims(cluster)).map(({ claim }) => claim.metadata.annotations ?? {});
+  const ofMember = marks.find((each) => PEER_SCHEME in each);
+  return ofMember && JSON.parse(ofMember[FLAGS] ?? "{}");
 }
 
 /** Whether an update has seen a member run on this PVC. */

@@ -2,7 +2,7 @@ import { describeOnCluster, steps } from "./harness";
 import { environment } from "./harness/cluster/environment";
 import { Kube } from "./harness/cluster/kube";
 import { Project } from "./harness/program/project";
-import { readmeBlock } from "./harness/program/readme";
+import { readmeProgram } from "./harness/program/readme";
 import { small } from "./harness/program/small";
 
 const INSTALL_MS = 600_000;
@@ -21,7 +21,7 @@ describeOnCluster("README's program, in a project with the package installed by 
   step(
     "can be installed, and compiles",
     async () => {
-      const program = readmeBlock("## Quick start", "ts").replace("replicas: 3,", small());
+      const program = readmeProgram();
       project = await Project.create({ main: "index.ts", program, packageManager: "pnpm" });
       expect(await project.typeErrors()).toBe("");
       await project.pulumi("stack", "init", "pets");

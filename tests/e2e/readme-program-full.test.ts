@@ -2,8 +2,7 @@ import { describeOnCluster, eventually, steps } from "./harness";
 import { environment } from "./harness/cluster/environment";
 import { Kube } from "./harness/cluster/kube";
 import { Project } from "./harness/program/project";
-import { readmeBlock } from "./harness/program/readme";
-import { small } from "./harness/program/small";
+import { readmeProgram } from "./harness/program/readme";
 import { plannedRecord } from "./harness/program/step-log";
 
 const INSTALL_MS = 600_000;
@@ -25,7 +24,7 @@ describeOnCluster("README's program, in a project with the package installed by 
   step(
     "can be installed, and compiles",
     async () => {
-      const program = readmeBlock("## Quick start", "ts").replace("replicas: 3,", small());
+      const program = readmeProgram();
       project = await Project.create({ main: "index.ts", program, packageManager: "npm" });
       expect(await project.typeErrors()).toBe("");
       await project.pulumi("stack", "init", "pets");
@@ -52,6 +51,18 @@ describeOnCluster("README's program, in a project with the package installed by 
         trustBundleName: "etcd-trust-bundle",
       });
       namespace = /\.(orders-\w+)\.svc/.exec(outputs.endpoints[0])![1]!;
+    },
+    UPDATE_MS,
+  );
+
+  step(
+    "rotates its CA",
+    async () => {
+      const bundle = () => kube().get("v1", "ConfigMap", "etcd-trust-bundle", namespace);
+      const before = (await bundle()).data["ca.crt"];
+      project.edit({ "issuer: {}": "issuer: { generation: 2 }" });
+      await project.pulumi("up", "--yes");
+      expect((await bundle()).data["ca.crt"]).not.toContain(before);
     },
     UPDATE_MS,
   );

@@ -1,6 +1,6 @@
 import { defaultQuota } from "../../../config";
 import type { KubeCluster } from "../../cluster";
-import { templateFlags } from "../../data";
+import { markedFlags, templateFlags } from "../../data";
 import { isUnformed, isVacant } from "./attempt";
 
 /**
@@ -15,7 +15,8 @@ export async function keptQuota(
   const fitting = defaultQuota(cluster.spec);
   if (!cluster.spec.defaulted?.includes("quota") || (last && last.quota === fitting)) return fitting;
   const workload = await cluster.workload();
-  const bytes = Number(workload && templateFlags(workload)?.["quota-backend-bytes"]);
+  const flags = workload ? templateFlags(workload) : await markedFlags(cluster);
+  const bytes = Number(flags?.["quota-backend-bytes"]);
   // If the state knows no default but the members have the flag, the user has removed the key.
   const running = bytes > 0 ? (last ? fitting : asQuantity(bytes)) : undefined;
   const kept = last?.quota ?? running;

@@ -24,6 +24,9 @@ jest.mock("../../../engine/adapters", () => ({
   },
 }));
 
+// Some states are declared twice, and the mocks have no stack that would tell the runs apart.
+jest.mock("../../../components/cluster/declared", () => ({ declareOnce: () => {} }));
+
 // The members run the release of the last update.
 jest.mock("../../../engine/restarts/running-version", () => ({
   reportedVersion: async ({ spec }) => spec.version,

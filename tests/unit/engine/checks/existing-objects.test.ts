@@ -92,3 +92,12 @@ test("a missing permission is left to its own check, and an outage is not taken 
   expect(await findExisting(failing("forbidden"), wanted, { isNew: true })).toBeUndefined();
   await expect(findExisting(failing("unreached"), wanted, { isNew: true })).rejects.toThrow("unreached");
 });
+
+test("a namespace that the program used to declare is refused with the line that keeps it", async () => {
+  const theirs = cluster(live("Namespace shop", { labels: {} }));
+  const search = (each) => findExisting(theirs, objectsOf(each), { recorded: allBut("Namespace shop"), isNew: false });
+  await expect(search(spec)).rejects.toThrow(
+    /Set etcd:createNamespace to false to use the existing namespace, or choose/,
+  );
+  expect(await search({ ...spec, createNamespace: false })).toBeUndefined();
+});

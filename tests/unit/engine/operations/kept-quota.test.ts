@@ -1,6 +1,6 @@
 import "../../../simulation/world/quick";
 import { type EtcdSpec, parseSpec, withDefaultQuota } from "../../../../config";
-import { Cluster, keptQuota } from "../../../../engine";
+import { assertHistoryKept, Cluster, keptQuota } from "../../../../engine";
 import { plainSpec, Scenario } from "../../../simulation/world";
 
 const sized = (size: string, quota?: string): EtcdSpec =>
@@ -50,11 +50,36 @@ test.each([
   expect(await quotaFor(await Scenario.settled(spec), sized("2Gi"))).toBe(quota);
 });
 
-test("a new stack does not lower the quota for volumes that have data", async () => {
-  const scenario = await Scenario.settled(unfitted);
-  scenario.world.data.matters = true;
-  scenario.world.workload = undefined;
-  expect(await quotaFor(scenario, sized("1Gi"))).toBeUndefined();
+describe("a new stack on the volumes of a destroyed one", () => {
+  async function destroyed(spec: EtcdSpec): Promise<Scenario> {
+    const scenario = await Scenario.settled(spec);
+    scenario.world.data.matters = true;
+    scenario.world.workload = undefined;
+    return scenario;
+  }
+  const keeping = (retention) => plainSpec(3, { settings: { autoCompaction: { retention } } });
+  const create = ({ faults }, spec) => faults.run((ports) => assertHistoryKept(new Cluster(ports, spec), true));
+
+  test.each([
+    [undefined, unfitted],
+    ["277Mi", sized("1Gi")],
+  ])("keeps the quota %s", async (quota, spec) => {
+    expect(await quotaFor(await destroyed(spec), sized("1Gi"))).toBe(quota);
+  });
+
+  test("compacts their history only if they did, or if the config says so", async () => {
+    await create(await destroyed(plainSpec()), plainSpec());
+    const scenario = await destroyed(keeping(0));
+    await expect(create(scenario, plainSpec())).rejects.toThrow(/volumes of a previous cluster.*Set it to `1h`/);
+    await create(scenario, keeping("1h"));
+  });
+
+  test("asks for a retention if an earlier release has marked them", async () => {
+    const scenario = await destroyed(plainSpec());
+    for (const ordinal of [0, 1, 2])
+      scenario.world.volumes.patchMarks(`data-db-${ordinal}`, { "pulumi-etcd/flags": null });
+    await expect(create(scenario, plainSpec())).rejects.toThrow("settings.autoCompaction.retention");
+  });
 });
 
 test("a quota that the volume cannot hold is refused for a new cluster only", async () => {

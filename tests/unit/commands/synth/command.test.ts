@@ -136,7 +136,7 @@ test.each<[string, () => string[], string]>([
   [
     "--restore",
     () => ["stack.yaml", "--restore", "a.db"],
-    "--restore was removed. Name the snapshot in etcd:backup.restore.snapshot",
+    "--restore was removed. Name the snapshot in backup.restore.snapshot",
   ],
   ["--stopped", () => ["stack.yaml", "--stopped"], "--stopped was removed. Name the snapshot"],
   ["tls.ca", () => [join(STACKS, "Pulumi.hard-way.yaml")], "etcd:tls.ca: needs Pulumi"],

@@ -9,7 +9,8 @@ jest.setTimeout(30_000);
 async function preview(argsWith, value) {
   const declared = {};
   const newResource = ({ type, name, inputs }) => {
-    declared[`${type.split(":").at(-1)} ${name}`] = inputs;
+    // Prerequisites exists only if an argument is an Output.
+    if (!type.endsWith(":Prerequisites")) declared[`${type.split(":").at(-1)} ${name}`] = inputs;
     return { id: name, state: inputs };
   };
   await pulumi.runtime.setMocks({ newResource, call: () => ({}) }, "etcd", "test", true, "acme");

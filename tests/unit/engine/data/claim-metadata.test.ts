@@ -2,7 +2,7 @@ import { Cluster } from "../../../../engine/cluster";
 import { claimDrift } from "../../../../engine/data";
 import { markLeft, markVolumes } from "../../../../engine/data/volumes";
 import type { Ports } from "../../../../engine/ports";
-import type { KubeObject } from "../../../../manifests";
+import { type KubeObject, withoutPruning } from "../../../../manifests";
 import { plainSpec } from "../../../simulation/world";
 
 const claims = { labels: { team: "db" }, annotations: { "backup.example.org/keep": "7d" } };
@@ -39,10 +39,17 @@ test("the volume of a member that has left keeps them", async () => {
 });
 
 test("a volume that lacks them is reported, whatever else it has", async () => {
-  const complete = { labels: { ...claims.labels, app: "x" }, annotations: claims.annotations };
-  const live = { "data-db-0": complete, "data-db-1": { labels: { team: "web" } } };
+  const complete = { labels: { ...claims.labels, app: "x" }, annotations: withoutPruning(claims.annotations) };
+  const live = { "data-db-0": complete, "data-db-1": { labels: { team: "web" }, annotations: withoutPruning({}) } };
   expect(await claimDrift(new Cluster(portsOf(live), spec))).toEqual([
     "PersistentVolumeClaim data-db-1 lacks the label team=db, the annotation backup.example.org/keep=7d",
   ]);
   expect(await claimDrift(new Cluster(portsOf(live), plainSpec(2)))).toEqual([]);
+});
+
+test("so is one that Argo CD could prune", async () => {
+  const live = { "data-db-0": { annotations: withoutPruning({}) }, "data-db-1": {} };
+  expect(await claimDrift(new Cluster(portsOf(live), plainSpec(2)))).toEqual([
+    expect.stringContaining("annotates PersistentVolumeClaim data-db-1, so"),
+  ]);
 });

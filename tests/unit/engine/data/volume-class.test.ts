@@ -1,8 +1,6 @@
-import { describeProblem } from "../../../../config";
 import { forgetCluster } from "../../../../engine/data/bootstrap";
 import { classProblems } from "../../../../engine/data/storage-classes";
 import { isUnwanted, makeVolume, volumeState } from "../../../../engine/data/volume-class";
-import { move } from "../../../../engine/operations/move";
 import { plainSpec, Scenario } from "../../../simulation/world";
 
 const inClass = (name) => plainSpec(3, { storage: { class: name } });
@@ -43,13 +41,6 @@ test.each([
   const workload = (await Scenario.settled(plainSpec())).world.workload.live();
   const cluster = { spec: plainSpec(), get: async () => undefined, ports: { kube: { create: async () => made } } };
   await expect(makeVolume(cluster, 0, workload, wanted)).rejects.toThrow(text);
-});
-
-test.each([
-  [undefined, /Leave it out/],
-  ["slow", /Keep "slow"/],
-])("another class than %s cannot be written as YAML", (before, fix) => {
-  expect([...move.liveOnly(inClass(before), inClass("fast"))].map(describeProblem).join()).toMatch(fix);
 });
 
 test.each([

@@ -16,7 +16,9 @@ async function roundTrips(from, to) {
   const distant = (port) => {
     const call = async (name, args) => {
       isPoll ||= name === "nextPodChange";
-      if (name === "nextPodChange" || KNOWN.includes(name)) return port[name](...args);
+      // The Lease is renewed on a timer, so the part in which that falls is a matter of chance.
+      const isRenewal = name === "replace" && args[0].kind === "Lease";
+      if (isRenewal || name === "nextPodChange" || KNOWN.includes(name)) return port[name](...args);
       calls.push([name, ...args.slice(1).filter((each) => typeof each === "string")].join(" "));
       leaving ??= new Promise(setImmediate).then(() => {
         if (!isPoll) trips.push([...new Set(calls)].join(", "));
@@ -51,10 +53,10 @@ function byEviction(trips) {
 const OTHER_CA = tlsSpec(3, { tls: { issuerRef: { name: "ca-b", kind: "Issuer" } } });
 
 test.each([
-  ["a rolling restart", plainSpec(), plainSpec(3, { rollout: { restart: "1" } }), [36, 5, 12, 20]],
-  ["adding TLS", plainSpec(), tlsSpec(), [79, 5, 13, 20, 10, 17, 22]],
-  ["removing TLS", tlsSpec(), plainSpec(), [47, 9, 18, 21, 5, 13, 44]],
-  ["a CA rotation", tlsSpec(), OTHER_CA, [43, 5, 13, 70, 5, 13, 22]],
+  ["a rolling restart", plainSpec(), plainSpec(3, { rollout: { restart: "1" } }), [35, 5, 12, 17]],
+  ["adding TLS", plainSpec(), tlsSpec(), [76, 5, 12, 20, 9, 16, 21]],
+  ["removing TLS", tlsSpec(), plainSpec(), [46, 9, 17, 21, 5, 12, 43]],
+  ["a CA rotation", tlsSpec(), OTHER_CA, [42, 5, 12, 67, 5, 12, 21]],
 ])("%s waits for few round trips before each eviction, and after the last", async (_, from, to, limits) => {
   const parts = byEviction(await roundTrips(from, to));
   expect(parts).toHaveLength(limits.length);

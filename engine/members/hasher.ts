@@ -1,5 +1,5 @@
 import { memberName } from "../../config";
-import { CALL_DEADLINE_MS, type Cluster, failedStep, lastingProblem, timeFor, untilAnswered } from "../cluster";
+import { bytes, CALL_DEADLINE_MS, type Cluster, failedStep, lastingProblem, timeFor, untilAnswered } from "../cluster";
 import { Failure, type HashAnswer, type MemberStatus } from "../ports";
 import { pickSuccessor } from "./ages";
 import { type Compared, nameOf } from "./compared";
@@ -18,6 +18,9 @@ const SMALL_BYTES = 64 * 1024 ** 2;
  * outlasts twice this pause.
  */
 const LEADER_PAUSE_MS = 1500;
+
+/** A member that pauses for much longer fails its liveness probe. */
+const LONGEST_PAUSE_MS = 30_000;
 
 /**
  * The health check before a leader hands over to hash its data. By default it checks the compared members. `never`: the
@@ -54,6 +57,7 @@ export class Hasher {
   async read(pod: Compared, revision: bigint | undefined): Promise<HashAnswer> {
     const { cluster, size } = this;
     const { clock, etcd } = cluster.ports;
+    if (this.takesTurns) await this.preload(pod);
     if (this.takesTurns && this.longestMs > LEADER_PAUSE_MS && leads(await cluster.status(pod)))
       await this.relieve(pod);
     const [address, start] = [await cluster.address(pod), clock.monotonic()];
@@ -74,6 +78,24 @@ export class Hasher {
   async handBack(): Promise<string | undefined> {
     const { from, to } = this.moved ?? {};
     return from && to && from !== to ? this.move(to, from) : undefined;
+  }
+
+  /** From the disk, a hash can take minutes. Only a second read shows whether the database has stayed in memory. */
+  private async preload(pod: Compared): Promise<void> {
+    const { cluster, size } = this;
+    const { clock, etcd } = cluster.ports;
+    for (let pass = 1; ; pass++) {
+      const [address, start] = [await cluster.address(pod), clock.monotonic()];
+      const call = etcd.preload(address, CALL_DEADLINE_MS + timeFor(size));
+      await untilAnswered(cluster, call, `${nameOf(pod)} is reading its database`);
+      const ms = clock.monotonic() - start;
+      if (ms <= LONGEST_PAUSE_MS) return;
+      if (pass === 2)
+        throw new Failure(
+          "no-answer",
+          `${nameOf(pod)} needs ${Math.round(ms / 1000)} s to read its database of ${bytes(size)}, and would serve no clients for as long. Give the members enough memory to hold it`,
+        );
+    }
   }
 
   private async relieve(leader: Compared): Promise<void> {

@@ -126,6 +126,8 @@ export interface EtcdPort {
    * writes meanwhile. Requires the root role if authentication is enabled. Learners refuse it.
    */
   hash(member: MemberAddress, revision: bigint | undefined, deadlineMs: number): Promise<HashAnswer>;
+  /** Makes the member read its whole database, so that it is in memory. Unlike `hash`, this holds up no writes. */
+  preload(member: MemberAddress, deadlineMs: number): Promise<void>;
   /**
    * Deletes the history before a revision on all members, and waits until this member has freed the space in its
    * database. Returns false if that history is already compacted.

@@ -258,6 +258,7 @@ export const PLAIN_READS = {
     "alarms",
     "storage",
     "hash",
+    "preload",
     "authentication",
     "probe",
     "identity",

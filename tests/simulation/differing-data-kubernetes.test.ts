@@ -196,6 +196,21 @@ describe("a database that takes seconds to hash", () => {
     expect([damagedMembers(world), led.includes(true)]).toEqual([[], false]);
   });
 
+  test("is hashed only from memory", async () => {
+    const story = await GitOpsStory.running();
+    const { world } = story;
+    const led = slowDown(world);
+    const fromDisk = async () => world.timeline.advance(400_000);
+    const preload = jest.spyOn(SimulatedEtcd.prototype, "preload").mockImplementationOnce(fromDisk);
+    await story.update({});
+    expect([preload.mock.calls.length, led.length]).toEqual([4, 3]);
+    preload.mockImplementation(fromDisk);
+    await expect(story.update({})).rejects.toThrow("Give the members enough memory");
+    expect(led).toHaveLength(3);
+    preload.mockRestore();
+    await story.update({});
+  });
+
   test("is copied to a lost member from the chosen one", async () => {
     const stack = await Stack.running();
     const { world } = stack;

@@ -31,6 +31,7 @@ import { idIn, publicStatusIn, storageIn, versionsIn } from "./metrics";
 import { MetricsClient } from "./metrics-client";
 import { PeerHistory, roundTripsIn } from "./peers";
 import { probeMember } from "./probe";
+import { rawCall } from "./raw-call";
 import { registeredUrls } from "./registered-urls";
 import { servedCertificate } from "./served-certificate";
 import { statusErrors } from "./status-errors";
@@ -49,7 +50,7 @@ type Run<T> = (client: Etcd3, options: CallOptions) => Promise<T>;
 const ATTEMPTS = 3;
 
 /** Callers repeat these reads to see what has changed. */
-const UNCACHED = ["status", "hash"];
+const UNCACHED = ["status", "hash", "preload"];
 
 /**
  * Accesses etcd through its gRPC API. Each call goes only to the given member. A change runs once; a read is retried if
@@ -177,6 +178,13 @@ export class EtcdAdapter implements EtcdPort {
 
   hash(member: MemberAddress, revision: bigint | undefined, deadlineMs: number): Promise<HashAnswer> {
     return this.#read(member, "hash", deadlineMs, (client, options) => hashKeys(client, revision, options));
+  }
+
+  /** etcd's `Hash` call reads every page in a transaction of its own. Its result differs even between healthy members. */
+  preload(member: MemberAddress, deadlineMs: number): Promise<void> {
+    return this.#read(member, "preload", deadlineMs, async (client, options) => {
+      await rawCall(client, "Maintenance/Hash", Buffer.alloc(0), options);
+    });
   }
 
   compact(member: MemberAddress, revision: bigint, deadlineMs: number): Promise<boolean> {

@@ -173,6 +173,10 @@ export class SimulatedEtcd implements EtcdPort {
     return hashOf(this.world, member, revision);
   }
 
+  async preload(address: MemberAddress) {
+    this.enter(address);
+  }
+
   async compact(address: MemberAddress, revision: bigint) {
     this.reachQuorum(address);
     return this.world.databases.compact(revision);

@@ -1,0 +1,1 @@
+module.exports = { ...require("../jest-common"), rootDir: "../..", testMatch: ["<rootDir>/tests/bench/hashes.ts"] };

@@ -87,7 +87,8 @@ describe("a first restore", () => {
     world.jobs.delete(/delete job (\S+)/.exec(message)[1]);
     for (const claim of /delete pvc (.*?) --/.exec(message)[1].split(" ")) world.volumes.deleteClaim(claim);
     world.configMaps.delete(/delete configmap (\S+)`/.exec(message)[1]);
-    await forms(scenario, restoring(), 3);
+    const [, snapshot] = /backup.restore.snapshot: (\S+), which/.exec(message);
+    await forms(scenario, restoring({ backup: { schedule: "0 3 * * *", restore: { snapshot } } }), 3);
   });
 });
 

@@ -21,7 +21,7 @@ import {
   readClaims,
 } from "../../data";
 import { type LiveWorkload, type Member, tolerate } from "../../ports";
-import { type Restore, readLedger } from "../../requests";
+import { type Request, type Restore, readLedger, requestOf, requestText, unused } from "../../requests";
 import { ordinalInAnyDomain } from "../migrate";
 import { otherStorageKey } from "./discarded";
 import type { Attempt, Seed } from "./types";
@@ -49,7 +49,7 @@ export async function findSeeded(
   if (!workload || isBeingDeleted(workload) || !isOurs(workload.annotations[OWNER] ?? "", claim)) return undefined;
   const key = movedKey(spec, wanted) ?? otherStorageKey(workload, wanted) ?? otherDomainKey(workload, wanted);
   if (!key) return undefined;
-  const { restoring } = await readLedger(cluster, workload);
+  const { restoring, entries } = await readLedger(cluster, workload);
   const isMigration = !restoring && !isMigrated(workload, spec);
   if (!isMigration && restoring?.members !== 0 && !spec.backup?.restore) return undefined;
   const [pods, claims] = await Promise.all([cluster.allPods(), readClaims(cluster)]);
@@ -61,7 +61,9 @@ export async function findSeeded(
   // Later checks report why the old members do not answer.
   if (seed === "silent" && !movedKey(spec, wanted) && workload.replicas === 0) return undefined;
   if (typeof seed === "string") {
-    refuse([(isMigration ? joinedProblem : servedProblem)(key, spec, claims)]);
+    const request = requestOf(wanted, "restore");
+    const again = request && unused(request, entries);
+    refuse([isMigration ? joinedProblem(key, spec, claims) : servedProblem(key, spec, claims, again)]);
     return undefined;
   }
   const discarded = claims
@@ -132,7 +134,8 @@ async function listMembers(cluster: KubeCluster, { replicas }: LiveWorkload): Pr
   return cluster.wait("ETCD_MIGRATION_BLOCKED", "the old members to answer", ask, { deadlineMs: ANSWER_MS });
 }
 
-function servedProblem(key: string, spec: EtcdSpec, claims: MemberClaim[]): CodedProblem {
+/** `again`: the request that restores the snapshot once more. */
+function servedProblem(key: string, spec: EtcdSpec, claims: MemberClaim[], again: Request | undefined): CodedProblem {
   const { namespace, name, workload } = spec;
   const commands = [
     `${workload.kind.toLowerCase()} ${name}`,
@@ -141,7 +144,8 @@ function servedProblem(key: string, spec: EtcdSpec, claims: MemberClaim[]): Code
     `configmap ${bootstrapName(spec)}`,
   ].map((objects) => `\`kubectl -n ${namespace} delete ${objects}\``);
   const rule = `this change needs new volumes, but ${memberName(spec, 0)} may have served the restored data, and clients may have written to it, or its volume already had other data`;
-  const fix = `If you need no such writes, and the snapshot still exists, run ${commands.join(", ")}, and then the update again, which restores it again. Otherwise save a snapshot of that member first (etcdctl snapshot save)`;
+  const setting = again ? ` with ${requestText(again)}` : "";
+  const fix = `If you need no such writes, and the snapshot still exists, run ${commands.join(", ")}, and then the update${setting}, which restores it again. Otherwise save a snapshot of that member first (etcdctl snapshot save)`;
   return codedProblem("ETCD_OLD_VOLUMES_FOUND", key, undefined, rule, fix);
 }
 

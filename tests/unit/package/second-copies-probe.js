@@ -59,8 +59,10 @@ async function member(ca, { certificate, key }) {
 
 function objects() {
   const chart = new Chart(new App(), "shop");
-  new (own("construct").EtcdCluster)(chart, "etcd", { namespace: "shop", tls: { issuer: {} } });
-  return chart.toJson();
+  const lock = `${__dirname}/${process.pid}.lock.json`;
+  new (own("construct").EtcdCluster)(chart, "etcd", { lock, new: true, namespace: "shop", tls: { issuer: {} } });
+  // Every lock file has another ID.
+  return JSON.parse(JSON.stringify(chart.toJson(), (key, value) => (key === "pulumi-etcd/locked" ? undefined : value)));
 }
 
 async function main() {

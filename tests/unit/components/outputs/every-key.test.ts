@@ -18,9 +18,9 @@ beforeAll(() => {
   // Pulumi takes a stack trace for each resource and promise.
   Error.stackTraceLimit = 0;
   const newResource = ({ type, name, inputs }) => {
-    // The first two follow from whether an argument is an Output.
+    // The first two, and Prerequisites, follow from whether an argument is an Output.
     const { __awaits, __createsNoObjects, __provider, ...others } = inputs;
-    registered[`${type} ${name}`] = others;
+    if (!type.endsWith(":Prerequisites")) registered[`${type} ${name}`] = others;
     const made = {
       privateKeyPem: "key",
       privateKeyPemPkcs8: "key",

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { trustedCas } from "../../../../commands/synth/trusted-cas";
+import { stackSource } from "../../../../commands/synth/locked";
 import { copiedSecret } from "../../../../components/providers/copied-secret";
 import { type EtcdSpec, parseSpec, type SavedFile } from "../../../../config";
 import { Cluster, readTrustedCas } from "../../../../engine/cluster";
@@ -53,7 +53,8 @@ test.each(FORMS)("every source gives the same PEM for files with %s", async (_, 
   const spec = specWith({ pem }, { configMap: { name: "corp" } }, { secret: { name: "corp" } });
   expect(await readTrustedCas(clusterWith(files, spec))).toEqual([ca, ca, ca]);
   writeFileSync(join(folder, "ca"), files.ca);
-  expect(trustedCas(specWith(), join(folder, "ca"))).toBe(ca);
+  writeFileSync(join(folder, "stack.yaml"), "config:\n  etcd:replicas: 1\n");
+  expect(stackSource(join(folder, "stack.yaml"), { lock: "lock.json", ca: join(folder, "ca") }).ca).toBe(ca);
 });
 
 test("a refusal names the object, the key in it and the cause", async () => {

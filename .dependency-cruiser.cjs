@@ -86,7 +86,7 @@ const MAY_USE = {
   components: ["config", "manifests", "engine", "engine/adapters"],
   "components/state": ["config", "manifests"],
   "components/arguments": ["config", "manifests"],
-  "components/options": ["config", "components/arguments", "components/resources"],
+  "components/options": ["config", "components/state", "components/arguments", "components/resources"],
   "components/certificates": ["config", "components/options", "components/arguments", "components/resources"],
   "components/providers": ["config", "manifests", "engine", "components/state"],
   "components/resources": ["config", "manifests", "components/state", "components/arguments", "components/providers"],

@@ -54,7 +54,7 @@ export async function finishUpdate(cluster: Cluster<DriverPorts<Ports>>, request
     voters = pods;
   });
   request.onVerified?.(verified);
-  const difference = early(awaitDifference(cluster, voters));
+  const difference = early(awaitDifference(cluster, voters, request.hadSteps));
   const outlook = early(
     cluster.retry("the dates of certificates and snapshots", async () => {
       const viewed: Cluster = new Cluster(viewOf(ports), spec);

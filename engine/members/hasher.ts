@@ -28,6 +28,10 @@ const LONGEST_PAUSE_MS = 30_000;
  */
 export type Handover = HealthCheck | "never";
 
+export function isLarge(size = 0): boolean {
+  return size > SMALL_BYTES;
+}
+
 export function leads({ id, leader }: MemberStatus): boolean {
   return id === leader;
 }
@@ -47,7 +51,7 @@ export class Hasher {
   ) {}
 
   get takesTurns(): boolean {
-    return this.size > SMALL_BYTES;
+    return isLarge(this.size);
   }
 
   noteSizes(statuses: MemberStatus[]): void {

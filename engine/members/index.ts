@@ -20,6 +20,7 @@ export { moveLeader } from "./leadership";
 export { type Members, memberAt, readMembers } from "./read";
 export { removeMember } from "./removal";
 export { notForwarding } from "./renewals";
+export { compareRoutinely } from "./routine";
 export { checkSameData, compareFor, compareRecently, forgetComparisons } from "./same-data";
 export { awaitStop, scaling, stopMember, tryStop } from "./stop";
 export { type Dial, failedDials, type Registration, register } from "./url-trial";

@@ -80,6 +80,8 @@ export interface MemberStorage {
   quota?: number;
   /** Number of defragmentations since the member's process started. */
   defragmentations: number;
+  /** The latest compaction and when it ended, if this process has finished it. The member has kept the hash of its revision. */
+  compaction?: { revision: bigint; at: number };
 }
 
 /** A checksum of a member's keys and their history. It covers neither leases nor users. */
@@ -122,8 +124,8 @@ export interface EtcdPort {
   disarm(member: MemberAddress, alarm: string, deadlineMs: number): Promise<void>;
   storage(member: MemberAddress, deadlineMs: number): Promise<MemberStorage>;
   /**
-   * Hashes the data up to a revision, by default the member's newest. The member reads its whole database, and applies no
-   * writes meanwhile. Requires the root role if authentication is enabled. Learners refuse it.
+   * Hashes the data up to a revision, by default the member's newest. Unless it has kept that hash, the member reads its whole
+   * database, and applies no writes meanwhile. Requires the root role if authentication is enabled. Learners refuse it.
    */
   hash(member: MemberAddress, revision: bigint | undefined, deadlineMs: number): Promise<HashAnswer>;
   /** Makes the member read its whole database, so that it is in memory. Unlike `hash`, this holds up no writes. */

@@ -5,7 +5,7 @@ import { keepsVolume } from "../data";
 import {
   awaitPeerResolvable,
   comparedOf,
-  compareRecently,
+  compareRoutinely,
   type DialLog,
   type Groups,
   HealthCheck,
@@ -110,7 +110,9 @@ export class RollingRestarter {
    */
   private async findOddMembers({ health: { voters } }: RestartObservation): Promise<string[] | undefined> {
     if (voters && voters.length > 2)
-      this.comparison ??= early(compareRecently(this.cluster, comparedOf(voters)).catch(tolerate("unreached")));
+      this.comparison ??= early(
+        compareRoutinely(this.cluster, comparedOf(voters), "skip").catch(tolerate("unreached")),
+      );
     const groups = this.template && (await this.comparison);
     return Array.isArray(groups) ? oddMembers(groups) : undefined;
   }

@@ -4,7 +4,6 @@ import { once } from "node:events";
 import { loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Etcd3 } from "etcd3";
-import type { LivePod } from "../../engine/ports";
 import { HashedMembers } from "../integration/adapters/etcd/hashed-members";
 
 const RUNS = 5;
@@ -119,17 +118,17 @@ test.each([
       await fill(members.clients[0]!, keys, bytes);
       await members.untilServing();
       const { cluster, pods } = members;
-      const atOnce = async (pod: LivePod) => cluster.ports.etcd.hash(await cluster.address(pod), undefined, 600_000);
-      const runs: Record<string, Run[]> = { comparison: [], nothing: [], "all at once": [] };
+      const all = [pods.map(({ name }) => name)];
+      await members.compact((await cluster.status(pods[0]!)).revision);
+      const runs: Record<string, Run[]> = { "after a compaction": [], comparison: [], nothing: [] };
       for (let run = 0; run < RUNS; run++) {
-        runs.comparison.push(
-          await measure(members, async () => expect(await members.compare()).toEqual([pods.map(({ name }) => name)])),
-        );
+        const cached = async () => expect(await members.compareRoutinely()).toEqual(all);
+        runs["after a compaction"].push(await measure(members, cached));
+        runs.comparison.push(await measure(members, async () => expect(await members.compare()).toEqual(all)));
         runs.nothing.push(await measure(members, () => sleep(runs.comparison.at(-1)!.ms)));
-        runs["all at once"].push(await measure(members, () => Promise.all(pods.map(atOnce))));
       }
       const { size, term } = await cluster.status(pods[0]!);
-      const rows = Object.entries(runs).map(([what, all]) => `  ${what}: ${JSON.stringify(summary(all))}\n`);
+      const rows = Object.entries(runs).map(([what, each]) => `  ${what}: ${JSON.stringify(summary(each))}\n`);
       process.stderr.write(`${data}: ${size} bytes, raft term ${term}, load ${loadavg()[0]}\n${rows.join("")}`);
     } finally {
       await members.stop();

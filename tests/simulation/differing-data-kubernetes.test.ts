@@ -196,6 +196,37 @@ describe("a database that takes seconds to hash", () => {
     expect([damagedMembers(world), led.includes(true)]).toEqual([[], false]);
   });
 
+  test("is not hashed around a rolling restart, but by the next scheduled update", async () => {
+    const story = await GitOpsStory.running();
+    const { world } = story;
+    const led = slowDown(world);
+    damageData(world, "db-1");
+    await story.update({ rollout: { restart: "1" } });
+    expect(led).toEqual([]);
+    await expect(story.update({ rollout: { restart: "1" } })).rejects.toThrow(differs("db-1"));
+  });
+
+  test("is compared by the hashes of its last compaction, for a day", async () => {
+    const story = await GitOpsStory.running();
+    const { world } = story;
+    slowDown(world);
+    const { storage } = SimulatedEtcd.prototype;
+    const compaction = { revision: 1n, at: world.timeline.now() };
+    jest.spyOn(SimulatedEtcd.prototype, "storage").mockImplementation(async function (...call) {
+      return { ...(await storage.apply(this, call)), compaction };
+    });
+    const preload = jest.spyOn(SimulatedEtcd.prototype, "preload");
+    await story.update({});
+    expect(preload).not.toHaveBeenCalled();
+    damageData(world, "db-1");
+    await expect(story.update({})).rejects.toThrow(differs("db-1"));
+    repairData(world, "db-1");
+    preload.mockClear();
+    world.timeline.advance(24 * 3600_000);
+    await story.update({});
+    expect(preload).toHaveBeenCalledTimes(3);
+  });
+
   test("is hashed only from memory", async () => {
     const story = await GitOpsStory.running();
     const { world } = story;

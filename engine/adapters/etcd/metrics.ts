@@ -16,6 +16,10 @@ const REVISION = /^etcd_debugging_mvcc_current_revision (\S+)$/m;
 const SNAPSHOTS = /^etcd_snap_fsync_duration_seconds_count (\d+)$/m;
 const QUOTA = /^etcd_server_quota_backend_bytes (\S+)$/m;
 const DEFRAGMENTATIONS = /^etcd_disk_backend_defrag_duration_seconds_count (\d+)$/m;
+const COMPACT_REVISION = /^etcd_debugging_mvcc_compact_revision (\S+)$/m;
+const COMPACTED_AT = /^etcd_debugging_mvcc_db_compaction_last (\S+)$/m;
+const COMPACTIONS_BEGUN = /^etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds_count (\S+)$/m;
+const COMPACTIONS_ENDED = /^etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count (\S+)$/m;
 const ACTIVITIES: [Activity, RegExp][] = [
   ["receiving", /^etcd_network_snapshot_receive_inflights_total\{.*\} [1-9]/m],
   ["loading", /^etcd_server_snapshot_apply_in_progress_total 1$/m],
@@ -54,11 +58,14 @@ export function versionsIn(metrics: string): Pick<MemberVersions, "cluster" | "s
   return { cluster: CLUSTER_VERSION.exec(metrics)?.[1], snapshots: Number(SNAPSHOTS.exec(metrics)?.[1] ?? 0) };
 }
 
-/** The quota, which the Status call of older releases does not return, and the number of defragmentations. */
-export function storageIn(metrics: string): Pick<MemberStorage, "quota" | "defragmentations"> {
-  const quota = Number(QUOTA.exec(metrics)?.[1] ?? 0);
+/** The quota, which the Status call of older releases does not return, and what this process has done to its database. */
+export function storageIn(metrics: string): Pick<MemberStorage, "quota" | "defragmentations" | "compaction"> {
+  const read = (metric: RegExp): number => Number(metric.exec(metrics)?.[1] ?? 0);
+  const [quota, at] = [read(QUOTA), 1000 * read(COMPACTED_AT)];
+  const isCompacted = at > 0 && read(COMPACTIONS_BEGUN) === read(COMPACTIONS_ENDED);
   return {
     ...(quota > 0 && { quota }),
-    defragmentations: Number(DEFRAGMENTATIONS.exec(metrics)?.[1] ?? 0),
+    defragmentations: read(DEFRAGMENTATIONS),
+    ...(isCompacted && { compaction: { revision: BigInt(read(COMPACT_REVISION)), at } }),
   };
 }

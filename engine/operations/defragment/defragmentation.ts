@@ -10,7 +10,7 @@ import {
   untilAnswered,
   watchingMemberProgress,
 } from "../../cluster";
-import { comparedOf, compareRecently, HealthCheck, moveLeader, NO_SPACE, oddMembers, readHealth } from "../../members";
+import { comparedOf, compareRoutinely, HealthCheck, moveLeader, NO_SPACE, oddMembers, readHealth } from "../../members";
 import type { MaintenanceStep } from "../../plan";
 import { ANY_FAILURE, expected, type LivePod, type MemberStorage } from "../../ports";
 import { changeLedger, withEntry } from "../../requests";
@@ -81,7 +81,7 @@ export class Defragmentation {
     const { members, leader } = verdict;
     this.journal.leads(leader);
     if (!this.odd) {
-      const groups = await compareRecently(this.cluster, comparedOf(verdict.voters));
+      const groups = await compareRoutinely(this.cluster, comparedOf(verdict.voters), "skip");
       this.odd = typeof groups === "string" ? [] : oddMembers(groups);
     }
     const pods = await this.cluster.pods();

@@ -3,7 +3,7 @@ import { Etcd3 } from "etcd3";
 import { parseSpec } from "../../../../config";
 import { EtcdAdapter } from "../../../../engine/adapters";
 import { Cluster } from "../../../../engine/cluster";
-import { compareHashes, type Groups } from "../../../../engine/members";
+import { compareHashes, compareRoutinely, forgetComparisons, type Groups } from "../../../../engine/members";
 import type { LivePod, Ports } from "../../../../engine/ports";
 import { type EtcdBinary, eventually, TestCluster, testMembers } from "./etcd-process";
 import { loopback } from "./plain-members";
@@ -42,6 +42,29 @@ export class HashedMembers {
 
   compare(): Promise<Groups | string> {
     return compareHashes(this.cluster, this.pods);
+  }
+
+  /** As a scheduled update does. */
+  compareRoutinely(): Promise<Groups | string> {
+    forgetComparisons(this.cluster);
+    return compareRoutinely(this.cluster, this.pods, "hash");
+  }
+
+  /** Returns when every member has finished it. */
+  async compact(revision: bigint): Promise<void> {
+    await this.clients[0]!.kv.compact({ revision: String(revision) });
+    const isDone = async (pod: LivePod) =>
+      expect((await this.cluster.storage(pod)).compaction?.revision).toBe(revision);
+    for (const pod of this.pods) await eventually(() => isDone(pod), 600_000);
+  }
+
+  /** How many hashes each member has computed on request. */
+  hashCounts(): Promise<number[]> {
+    const countOf = async ({ metricsPort }) => {
+      const page = await (await fetch(`http://127.0.0.1:${metricsPort}/metrics`)).text();
+      return Number(/^etcd_mvcc_hash_rev_duration_seconds_count (.+)$/m.exec(page)![1]);
+    };
+    return Promise.all(this.processes.members.map(countOf));
   }
 
   async restart(ordinal: number, meanwhile?: (file: string) => void, binary?: EtcdBinary): Promise<void> {

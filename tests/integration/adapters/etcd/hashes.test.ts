@@ -113,6 +113,19 @@ describe.each<[EtcdBinary, EtcdBinary | undefined]>([
         expect([await members.compare(), led]).toEqual([groups, shift ? [false, false] : [false, false, false]]);
       });
 
+      test("of a large database computes no hash after a compaction, unless a member has restarted or differs", async () => {
+        const { etcd } = members.cluster.ports;
+        const status = etcd.status.bind(etcd);
+        etcd.status = async (...call) => ({ ...(await status(...call)), size: 4e9 });
+        await members.compact(await put("key", "the right value"));
+        await put("later", "1");
+        expect([await members.compareRoutinely(), await members.hashCounts()]).toEqual([SAME, [0, 0, 0]]);
+        await members.restart(1, overwriting(Buffer.from("the right value"), Buffer.from("the wrong value")));
+        expect(await members.compareRoutinely()).toEqual(ODD);
+        await members.compact(await put("last", "1"));
+        expect(await members.compareRoutinely()).toEqual(ODD);
+      });
+
       test("needs the root user once authentication is on, and does not count a refusal as equal", async () => {
         const client = members.clients[0]!;
         await client.role("root").create();

@@ -18,7 +18,7 @@ function otherReleaseAdvice(): Partial<Record<ExitCause, string>> {
 }
 
 const DATA_DIFFERS =
-  "it may be the peer that is damaged, so do not replace a member until you know which (docs/production.md#members-whose-data-differs)";
+  "it may be the peer that is damaged, so do not replace a member until you know which (docs/recovery.md#members-whose-data-differs)";
 
 function fullVolumeAdvice({ spec: { hosts, settings } }: Cluster): string {
   const more = hosts ? `free more space for ${hosts.dataDir}` : `raise ${keyName("storage.size")}`;

@@ -49,10 +49,10 @@ function describeHosts() {
 
   step("a new name is refused, also with adopt, and the printed aliases keep the CA", async () => {
     example.edit({ 'EtcdHosts("etcd", {': 'EtcdHosts("db", {' });
-    const [, id] = /set adopt to "([^"]+)"/.exec((await example.try("preview")).stdout);
-    example.edit({ '("db", {': `("db", { adopt: "${id}",` });
     const [aliases] = /aliases: \[.*?\]/.exec((await example.try("preview")).stdout);
-    example.edit({ [` adopt: "${id}",`]: "", "\n});": `\n}, { ${aliases} });` });
+    example.edit({ '("db", {': '("db", { adopt: true,' });
+    await expect(example.pulumi("preview")).rejects.toThrow(aliases);
+    example.edit({ ' adopt: true,': "", "\n});": `\n}, { ${aliases} });` });
     await example.pulumi("up", "--yes", "--skip-preview", "--expect-no-changes");
   });
 

@@ -39,12 +39,10 @@ function dying(ports: HostsPorts, number: number, restarts: boolean): HostsPorts
 
 describeWithHosts("three hosts with an etcd that was set up by hand; a small supervisor instead of systemd", () => {
   const addresses = ["127.0.0.31", "127.0.0.32", "127.0.0.33"];
-  const cluster = new HostsCluster(testHosts(...addresses), {
-    adopt: true,
-    settings: { autoCompaction: { retention: 0 } },
-  });
+  const settings = { autoCompaction: { retention: 0 } };
+  const cluster = new HostsCluster(testHosts(...addresses), { adopt: true, settings });
   /** The same hosts, if the config does not ask for an adoption. */
-  const careful = new HostsCluster(cluster.hosts);
+  const careful = new HostsCluster(cluster.hosts, { settings });
   const [old, next] = [new TestAuthority("old-ca"), new TestAuthority("new-ca")];
   /** People often issue certificates for addresses only. */
   const previous = old.issue(

@@ -193,6 +193,7 @@ function onHosts(): void {
   let hosts: HostsCluster<TestHost>;
   let authority: TestAuthority;
   let run: Run;
+  let inUserData: SecretValue[];
 
   function certificates(): object {
     const { certificate, key } = hosts.leaf(authority, `server-${run.secrets.length}`);
@@ -221,6 +222,7 @@ function onHosts(): void {
       expect(findSecrets(await run.outputs.decryptedState(), run.secrets).map(({ secret }) => secret)).toEqual([
         "a given key",
       ]);
+      inUserData = await run.keysInState();
       await run.leaveUnchanged();
     },
     STEP_MS,
@@ -255,8 +257,10 @@ function onHosts(): void {
       await run.outputs.automation("refresh");
       run.give({ tls: { ca: { generation: 2 }, rotate: "leak" } });
       await run.outputs.pulumi("up --yes --skip-preview --json");
-      expect(leaked).not.toEqual([]);
-      expect(common(leaked, await run.keysInState())).toHaveLength(0);
+      // The user data never changes. Its key is of the given CA, which the member no longer trusts.
+      expect([inUserData.length, leaked.length > 1]).toEqual([1, true]);
+      const kept = common(leaked, await run.keysInState());
+      expect([kept.length, common(kept, inUserData).length]).toEqual([1, 1]);
     },
     STEP_MS,
   );

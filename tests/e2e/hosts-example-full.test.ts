@@ -52,7 +52,7 @@ function describeHosts() {
     const [aliases] = /aliases: \[.*?\]/.exec((await example.try("preview")).stdout);
     example.edit({ '("db", {': '("db", { adopt: true,' });
     await expect(example.pulumi("preview")).rejects.toThrow(aliases);
-    example.edit({ ' adopt: true,': "", "\n});": `\n}, { ${aliases} });` });
+    example.edit({ " adopt: true,": "", "\n});": `\n}, { ${aliases} });` });
     await example.pulumi("up", "--yes", "--skip-preview", "--expect-no-changes");
   });
 

@@ -14,6 +14,7 @@ export {
   hostChanges,
   isMoved,
   isRestore,
+  keptKeyProblem,
   lostServerNames,
   movedCaProblem,
   type Operation,

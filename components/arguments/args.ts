@@ -272,7 +272,7 @@ export interface CertificatePrivateKeyArgs {
   size?: pulumi.Input<number> | undefined;
   /** Private key encoding, `PKCS1` or `PKCS8`. Ed25519 always uses `PKCS8`. Default: `PKCS8` in `tls.clients`, otherwise `PKCS1`. */
   encoding?: pulumi.Input<"PKCS1" | "PKCS8"> | undefined;
-  /** With `Always`, every new certificate gets a new key. With `Never`, the key is reused, and its algorithm and size cannot be changed. It cannot be set with `tls.ca`, which keeps a key until `tls.rotate`, the algorithm or the size changes. Default: `"Always"`. */
+  /** With `Always`, every new certificate gets a new key. With `Never`, the key is reused, so an update refuses to change its algorithm, its size, its issuer or its CA. It cannot be set with `tls.ca`, which keeps a key until the CA certificate, `tls.rotate`, the algorithm or the size changes. Default: `"Always"`. */
   rotationPolicy?: pulumi.Input<"Always" | "Never"> | undefined;
 }
 

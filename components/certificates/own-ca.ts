@@ -15,9 +15,8 @@ import {
 import { isDeferred, mapInput } from "../arguments/inputs";
 import { warnIfLogged } from "../resources/logged-secrets";
 import { ownChild } from "../resources/own-child";
+import { caTrigger, replacedWith, type Trigger } from "./key-trigger";
 import { withLastSettings } from "./last-settings";
-
-const NEVER_ROTATED = "";
 
 /** A certificate issued by the cluster's own CA. The key is a Pulumi secret. */
 export interface OwnLeaf {
@@ -99,7 +98,7 @@ export class OwnCa {
       `-server-held-${ca.generation}`,
       "server",
       server,
-      rotate,
+      [rotate],
       own.#signer,
       own.#opts,
     );
@@ -121,17 +120,18 @@ export function signLeaves(
   opts: pulumi.CustomResourceOptions,
   leaf: (alias: LeafAlias) => pulumi.Input<LeafSpec>,
 ): OwnLeaf[] {
-  return ownCertificates(made).map(({ alias }) =>
-    signLeaf(name, `-${alias}`, alias, leaf(alias), made.rotate, signer, opts),
-  );
+  const aliases = ownCertificates(made).map(({ alias }) => alias);
+  const ca = caTrigger(name, aliases, signer.certificate, opts);
+  return aliases.map((alias) => signLeaf(name, `-${alias}`, alias, leaf(alias), [made.rotate, ca], signer, opts));
 }
 
+/** `triggers`: a change of any of them gives the certificate a new key. */
 function signLeaf(
   name: string,
   suffix: string,
   alias: LeafAlias,
   spec: pulumi.Input<LeafSpec>,
-  rotate: string | undefined,
+  triggers: Trigger[],
   signer: Signer,
   opts: pulumi.CustomResourceOptions,
 ): OwnLeaf {
@@ -139,9 +139,8 @@ function signLeaf(
   const settings = <T extends object>(type: string, all: T): T => withLastSettings(all, opts.parent, type, suffix);
   const of = <T>(map: (leaf: LeafSpec) => T) => mapInput(spec, map);
   const kind = settings("privateKey:PrivateKey", fieldsOf(of((leaf) => keyArgs(leaf.privateKey))));
-  // A new key leads to a new request and a new certificate, so only the key needs the trigger. The trigger is always
-  // set, because Pulumi ignores a change from no trigger to a first one.
-  const key = new tls.PrivateKey(title, kind, { ...opts, replacementTrigger: rotate ?? NEVER_ROTATED });
+  // A new key leads to a new request and a new certificate, so only the key needs the trigger.
+  const key = new tls.PrivateKey(title, kind, replacedWith(triggers, opts));
   const request = new tls.CertRequest(
     title,
     {

@@ -1,5 +1,5 @@
 import { LEAF_DURATION } from "../rules";
-import { certificateOf, ownCertificates, roleOf } from "../source";
+import { certificateOf, isSameCa, ownCertificates, roleOf } from "../source";
 import type { EtcdSpec, LeafAlias, LeafSpec, TlsSpec } from "../types";
 import { isRotation } from "./kinds";
 import { source } from "./lines";
@@ -25,9 +25,11 @@ export function certificateLines(old: EtcdSpec, next: EtcdSpec): string[] {
   const changed = [...aliases]
     .map((alias) => ({ alias, before: factsOf(old.tls, alias), after: factsOf(next.tls, alias) }))
     .filter(({ before, after }) => rotates || JSON.stringify(before) !== JSON.stringify(after));
-  // With tls.ca, keys are separate resources that survive a reissue.
+  // With tls.ca, keys are separate resources that survive a reissue by the same CA.
+  const [was, ca] = [old.tls?.ca, next.tls?.ca];
+  const keepsKeys = was && ca && !rotates && isSameCa(was, ca);
   const getsNewKey = (alias: LeafAlias): boolean =>
-    (rotates || !next.tls?.ca) && certificateOf(next.tls, alias)?.privateKey.rotationPolicy === "Always";
+    !keepsKeys && certificateOf(next.tls, alias)?.privateKey.rotationPolicy === "Always";
   const rows = (["issuer", "names", "key", "lifetime"] as const).flatMap((field) => {
     const cells = new Map<string, LeafAlias[]>();
     for (const { alias, before, after } of changed) {

@@ -4,6 +4,7 @@ export { classify, restartingKeys } from "./classify";
 export { diffSpecs } from "./diff";
 export { droppedHosts, hostChanges } from "./hosts";
 export { changedCaProblems, movedCaProblem } from "./issuer";
+export { keptKeyProblem } from "./kept-keys";
 export { isRestore } from "./kinds";
 export { changeLines } from "./lines";
 export { fixedProblems, isMoved, surroundingProblems } from "./refusals";

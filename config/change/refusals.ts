@@ -7,6 +7,7 @@ import type { EtcdSpec, HostSpec, IssuerRef } from "../types";
 import { jumpProblem, minorOf } from "../versions";
 import { configKey } from "./diff";
 import { hostListProblems } from "./hosts";
+import { keysForOtherIssuer } from "./kept-keys";
 import { isCertificateChange, isProtocolChange, isRotation } from "./kinds";
 import { migrationProblems } from "./migration";
 import { changesWithoutSize, sizeProblems } from "./size";
@@ -48,6 +49,7 @@ export function* refusals(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[])
   }
   yield* mixedAllowedNames(old, next);
   yield* keptKeys(old, next);
+  yield* keysForOtherIssuer(old, next);
   yield* keptSecrets(old, next);
   yield* deletedIssuer(old, next);
 }

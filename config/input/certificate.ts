@@ -123,7 +123,7 @@ const privateKey = section({
     ),
   rotationPolicy: z.enum(["Always", "Never"]).optional().meta({
     description:
-      "With `Always`, every new certificate gets a new key. With `Never`, the key is reused, and its algorithm and size cannot be changed. It cannot be set with `tls.ca`, which keeps a key until `tls.rotate`, the algorithm or the size changes.",
+      "With `Always`, every new certificate gets a new key. With `Never`, the key is reused, so an update refuses to change its algorithm, its size, its issuer or its CA. It cannot be set with `tls.ca`, which keeps a key until the CA certificate, `tls.rotate`, the algorithm or the size changes.",
     default: "Always",
   }),
 });

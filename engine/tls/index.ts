@@ -13,6 +13,7 @@ export {
   servesOldServerCert,
   switchServerCert,
 } from "./held-server";
+export { checkKeptKeys } from "./kept-keys";
 export {
   awaitNewCertificates,
   deleteTestCertificates,

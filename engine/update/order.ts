@@ -18,6 +18,7 @@ import { isFailing } from "../restarts";
 import {
   awaitNewCertificates,
   checkApplications,
+  checkKeptKeys,
   copyOldServerCert,
   deleteTestCertificates,
   discoverCas,
@@ -147,6 +148,8 @@ async function trustNewCa(update: Update): Promise<Trust | undefined> {
     update.do(findBrokenTrust, { wanted: finalCas, phase: "before certificates" }),
     update.do(warnOfOldCa, finalCas),
   ]);
+  // If members already reject each other, the new CA has signed, and the repair must not wait.
+  if (!brokenTrust?.repair) await update.check(checkKeptKeys, finalCas);
   const before = await update.look();
   // Prefer the repair's trust bundle, which leaves out expired CAs.
   const known = brokenTrust?.repair ? { pem: brokenTrust.repair.bundle } : withMissingCas(before.bundle, brokenTrust);

@@ -106,7 +106,7 @@ describe("Outputs as arguments", () => {
     };
     const tls = { ca: {}, rotate: "second" };
     await declare("rotated", { namespace: pulumi.output("rotated"), tls }, { transformations: [note] });
-    expect(triggers.filter((trigger) => trigger === "second")).toHaveLength(3);
+    expect((await Promise.all(triggers)).filter((trigger) => /^second /.test(String(trigger)))).toHaveLength(3);
   });
 
   test("go with every source of certificates", async () => {

@@ -57,13 +57,23 @@ export async function declaredFor(state: RecordedState, keeps = true): Promise<D
     const urns = await urnsOf(note);
     const recorded = state.resources.find(({ urn }) => urns.includes(urn));
     if (custom) {
-      const { replacementTrigger, protect = false } = note.opts;
+      const { protect = false } = note.opts;
+      const replacementTrigger = await note.opts.replacementTrigger;
       declared.push({ type, urns, inputs: withoutSecrets(inputs), replacementTrigger, protect });
     }
     const moved = !keeps && type.endsWith("Rollout") && { __spec: inputs.__spec };
     return { id: recorded?.id ?? `${name}-id`, state: withoutSecrets({ ...answer(type, inputs, recorded), ...moved }) };
   };
-  await pulumi.runtime.setMocks({ newResource, call: () => ({}) }, project, stack, true, "organization");
+  // The keys' triggers depend on the stored certificates.
+  const signed = state.resources.filter(({ type }) => type.endsWith(":LocallySignedCert"));
+  const outputs = Object.fromEntries(signed.map(({ urn, type, outputs }) => [urn, withoutSecrets({ type, outputs })]));
+  await pulumi.runtime.setMocks(
+    { newResource, call: () => (signed.length > 0 ? { outputs } : {}) },
+    project,
+    stack,
+    true,
+    "organization",
+  );
   pulumi.runtime.setAllConfig(configOf(state));
   const taking: pulumi.ResourceTransformation = ({ resource, type, name, opts }) => {
     noted.push({ resource, type, name, opts });

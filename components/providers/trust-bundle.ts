@@ -78,6 +78,7 @@ export const trustBundle: KubeMethods<TrustInputs> = {
     const { finalCas, ...outcome } = await extendTrust(ports, {
       ...(await requestOf(ports, olds, news, session)),
       startsOver: session.firstHalf?.startsOver,
+      previousOfFirstHalf: session.firstHalf?.previous,
       holder,
       staleTokens: session.firstHalf?.staleTokens,
     });

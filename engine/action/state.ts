@@ -4,6 +4,7 @@ import { type OwnerClaim, sharedManagers } from "../checks";
 import {
   type Cluster,
   contains,
+  isOnKubernetes,
   type Observation,
   observe,
   readBundle,
@@ -11,7 +12,7 @@ import {
   withClaimTemplate,
 } from "../cluster";
 import type { LivePod, Ports, SecretMaterial } from "../ports";
-import type { Request } from "../requests";
+import { type Request, readLedger } from "../requests";
 import {
   detectEdits,
   endedAlarms,
@@ -50,8 +51,8 @@ export interface UpdateRequest extends OwnerClaim {
    */
   formerLeaf?: SecretMaterial | "unknown" | undefined;
   /**
-   * Only in a preview: the previous config known to the first half. After the state was lost, the second half may have
-   * none.
+   * The previous config known to the check of the first half. After the state was lost, the second half may have none.
+   * The first half itself runs with the config of its own last run, which may be older.
    */
   previousOfFirstHalf?: EtcdSpec | undefined;
   /** One-time requests of earlier configs, which the ledger lacks if the cluster was lost. */
@@ -101,7 +102,11 @@ interface Predicted {
 
 /** Reads the state of the cluster. If somebody edited the member template, it counts as different from the update's. */
 export async function lookAt(cluster: Cluster, request: UpdateRequest, previous?: EtcdSpec): Promise<State> {
-  const [observed, live] = await Promise.all([observe(cluster), readBundle(cluster)]);
+  const [observed, live, ledger] = await Promise.all([
+    observe(cluster),
+    readBundle(cluster),
+    isOnKubernetes(cluster) ? readLedger(cluster, undefined) : undefined,
+  ]);
   const running = mayGoBack(observed, cluster.spec)
     ? cluster.spec
     : runningRelease(observed.workload, cluster.spec, previous);
@@ -114,7 +119,8 @@ export async function lookAt(cluster: Cluster, request: UpdateRequest, previous?
     .withSpec(withSize(running, observed))
     .tolerating(endedAlarms(request.spec, previous));
   const lastTls = previous?.tls && { lastTls: previous.tls };
-  return { observation: { ...observation, cluster: current, ...lastTls }, bundle, lacksBundle };
+  const due = ledger?.mustRestart && { mustRestart: ledger.mustRestart };
+  return { observation: { ...observation, cluster: current, ...lastTls, ...due }, bundle, lacksBundle };
 }
 
 /** Whether the update writes the workload for a reason other than its template or its metadata. */

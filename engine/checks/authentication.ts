@@ -1,4 +1,4 @@
-import { type AuthSpec, type CodedProblem, certificateOf, codedProblem, type EtcdSpec } from "../../config";
+import { type CodedProblem, certificateOf, codedProblem, type EtcdSpec, maintainsUsers } from "../../config";
 import { quote } from "../../manifests";
 import {
   AUTH_PATH,
@@ -11,7 +11,7 @@ import {
   refuse,
   showsCertificates,
 } from "../cluster";
-import { type Authentication, type LivePod, tolerate } from "../ports";
+import { type Authentication, type LivePod, type MemberAddress, tolerate } from "../ports";
 import { jwtProblems } from "./jwt";
 
 /**
@@ -19,32 +19,37 @@ import { jwtProblems } from "./jwt";
  * after a TLS change. Only such a user may read the members' status, transfer the leadership and register peer URLs. Does
  * not throw if the cluster does not answer.
  */
-export async function assertAuthentication(cluster: Cluster, pods: LivePod[]): Promise<void> {
+export async function assertAuthentication(cluster: Cluster, pods: LivePod[], previous?: EtcdSpec): Promise<void> {
   const { spec } = cluster;
   if (spec.auth && isOnKubernetes(cluster)) {
     await readUser(cluster.ports, spec.namespace, spec.auth);
     refuse(await jwtProblems(cluster));
   }
-  refuse(await denialProblems(cluster, pods));
+  // Only a new password in the same Secret is set without the old one. An older config may name a Secret that has leaked.
+  refuse(await denialProblems(cluster, pods, previous?.auth?.secretName === spec.auth?.secretName));
 }
 
 /** `user`: the user that made the request. */
 type Answer = Authentication & { user: string | undefined };
 
-/** Problems if the members in these pods reject the update's user. */
-export async function denialProblems(cluster: Cluster, pods: LivePod[]): Promise<CodedProblem[]> {
+/** Problems if the members in these pods reject the update's user. `mayReset`: whether root's certificate is enough. */
+export async function denialProblems(cluster: Cluster, pods: LivePod[], mayReset = false): Promise<CodedProblem[]> {
   if (!pods.some((pod) => pod.ready)) return [];
   const found = await cluster
-    .askAny(
-      pods,
-      async (address): Promise<Answer> => ({
-        ...(await cluster.ports.etcd.authentication(address, CALL_DEADLINE_MS)),
-        user: address.user?.name,
-      }),
-    )
+    .askAny(pods, (address) => signIn(cluster, address, mayReset))
     .catch(tolerate("no-answer"));
   const problem = found?.on ? (cluster.spec.hosts ? rootProblem : userProblem)(cluster.spec, found) : undefined;
   return problem ? [problem] : [];
+}
+
+/** If the certificate does not help either, the answer is about the password. */
+async function signIn({ ports }: Cluster, address: MemberAddress, mayReset: boolean): Promise<Answer> {
+  const ask = (each: MemberAddress): Promise<Authentication> => ports.etcd.authentication(each, CALL_DEADLINE_MS);
+  if (!address.user?.orCertificate) return { ...(await ask(address)), user: address.user?.name };
+  const { orCertificate: _, ...user } = address.user;
+  const first = await ask({ ...address, user });
+  const second = first.denied !== undefined && mayReset ? await ask(address) : first;
+  return { ...(second.denied === undefined ? second : first), user: user.name };
 }
 
 /** On hosts, the update signs in as root, or presents a certificate that names a user with the root role. */
@@ -63,7 +68,7 @@ function rootProblem(spec: EtcdSpec, { denied, user }: Answer): CodedProblem | u
 function userProblem(spec: EtcdSpec, answer: Answer): CodedProblem | undefined {
   const { denied } = answer;
   const { auth, namespace } = spec;
-  if (auth) return denied === undefined ? undefined : wrongUser(namespace, auth, answer);
+  if (auth) return denied === undefined ? undefined : wrongUser(spec, answer);
   const isNameless = spec.tls?.qualifiedNamesOnly && !certificateOf(spec.tls, "client")?.commonName;
   if (denied === undefined && showsCertificates(spec) && !isNameless) return undefined;
   const why =
@@ -79,11 +84,13 @@ function userProblem(spec: EtcdSpec, answer: Answer): CodedProblem | undefined {
   };
 }
 
-function wrongUser(
-  namespace: string,
-  { secretName }: AuthSpec,
-  { denied, lacksRole, user = ROOT }: Answer,
-): CodedProblem {
+function wrongUser(spec: EtcdSpec, { denied, lacksRole, user = ROOT }: Answer): CodedProblem {
+  const [{ namespace }, { secretName }] = [spec, spec.auth!];
+  const patch = `kubectl -n ${namespace} patch secret ${secretName} -p '{"stringData": {"formerPassword": "OLD"}}'`;
+  const change =
+    user === ROOT && maintainsUsers(spec)
+      ? `add the one that etcd still has as formerPassword, and update again: \`${patch}\``
+      : `set it in etcd: \`etcdctl user passwd ${quote(user)}\`. Until then, updates can use the old one from the key formerPassword`;
   return {
     code: "ETCD_AUTH_FAILED",
     path: AUTH_PATH,
@@ -91,6 +98,6 @@ function wrongUser(
     rule: `etcd refuses the user in Secret ${namespace}/${secretName}: ${denied}`,
     fix: lacksRole
       ? `Grant it the root role (\`etcdctl user grant-role ${quote(user)} root\`), or name another user`
-      : "Correct username and password in the Secret",
+      : `Correct username and password in the Secret. If the password is new, ${change}`,
   };
 }

@@ -1,4 +1,4 @@
-import { type AuthSpec, type EtcdSpec, type FailureCode, memberHost, type Scheme } from "../../config";
+import { type AuthSpec, type EtcdSpec, type FailureCode, maintainsUsers, memberHost, type Scheme } from "../../config";
 import { type KubeObject, type MemberTls, type Stage, stageOf } from "../../manifests";
 import {
   type ClientCredentials,
@@ -22,7 +22,7 @@ import {
 } from "../ports";
 import { withTemplateStorage } from "./claim-template";
 import { readCredentials, secretsShown, tlsOf } from "./credentials";
-import { readUser } from "./etcd-user";
+import { ROOT, readUser } from "./etcd-user";
 import { isMigrated, oldPods, withPodNames } from "./migration";
 import { type Platform, platformOf } from "./platform";
 import { Refusal } from "./refusal";
@@ -158,8 +158,14 @@ export class Cluster<P extends Ports = Ports> {
       ...this.podAddress(pod),
       scheme,
       ...(scheme === "https" && { credentials: await this.loadCredentials() }),
-      ...(this.signsIn && { user: await this.loadUser(this.spec.auth) }),
+      ...(this.signsIn && { user: this.withCertificate(await this.loadUser(this.spec.auth), scheme) }),
     };
+  }
+
+  /** If root's Secret has a new password, root's certificate lets an update that manages the users set it. */
+  private withCertificate(user: EtcdUser | undefined, scheme: Scheme): EtcdUser | undefined {
+    const namesUser = scheme === "https" && (this.tls?.client?.auth ?? "required") === "required";
+    return user?.name === ROOT && namesUser && maintainsUsers(this.spec) ? { ...user, orCertificate: true } : user;
   }
 
   /** Whether calls to the members authenticate with a user and password. */

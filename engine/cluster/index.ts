@@ -30,7 +30,7 @@ export { isMigrated, MIGRATION_MANAGER, oldWorkload, recordMigration } from "./m
 export { refreshMounts } from "./mounts";
 export { hasKubernetes, type KubeObservation, type Observation, observe, votersOf, withFirstMember } from "./observe";
 export { leaseName, platformPorts } from "./platform-ports";
-export { hasFormerPassword } from "./previous-password";
+export { hasFormerPassword, hasOtherPassword } from "./previous-password";
 export { codeOf, Refusal, refuse } from "./refusal";
 export { type Replacement, type ReplacementRecord, readReplacement, writeReplacement } from "./replacement";
 export { MADE_FOR } from "./secrets";

@@ -21,6 +21,8 @@ export interface Observation<P extends Ports = Ports> {
   /** Absent if there is no workload. */
   size?: Size;
   pods: LivePod[];
+  /** The uids of pods that must restart even if they have the right template; see `Ledger`. */
+  mustRestart?: string[] | undefined;
   /** Member list; absent if no member answered. */
   members?: Member[];
   /** The leader's name. Absent if no member answered. */

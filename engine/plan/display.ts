@@ -135,6 +135,8 @@ export function purposeText(purpose: Purpose): string {
       return `members get what an admission policy now changes in the ${purpose.workload}`;
     case "undo-edit":
       return `undo an edit of the ${purpose.workload}`;
+    case "end-watches":
+      return "end the open watches of clients that have lost access";
     case "take-over":
       return "members move to the units of this stack";
     case "finish":

@@ -231,6 +231,8 @@ export interface EtcdUser {
   password: string;
   /** The previous password, valid until an update has set the new one. Used only if etcd rejects `password`. */
   formerPassword?: string;
+  /** Whether a call goes on without a user if etcd rejects the passwords, so that the client certificate names one. */
+  orCertificate?: true;
 }
 
 /**

@@ -62,6 +62,7 @@ export type Purpose =
   | { kind: "admission" | "undo-edit"; workload: string }
   | { kind: NonNullable<RollingRestart["reason"]> }
   | { kind: "admit-names" | "prepare" | "take-over" | "load-bundle" | "config" | "finish" }
+  | { kind: "end-watches" }
   | { kind: "revive" | "repair-unfit" | "relay" };
 
 /**

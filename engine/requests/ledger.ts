@@ -85,8 +85,10 @@ export interface Ledger {
   revision?: string | undefined;
   /** A member that is not running, but on whose volume a recovery has found the newest data. */
   newest?: string | undefined;
-  /** Users that updates have deleted, and that a snapshot must not bring back. */
+  /** Users that updates have deleted, and that neither a snapshot nor an older config may bring back. */
   deletedUsers?: string[] | undefined;
+  /** The uids of the members' pods that ran when access was last removed. Their open watches last until they restart. */
+  mustRestart?: string[] | undefined;
   /** Workloads that must restart because an update invalidates their tokens, with the time when that began (RFC 3339). */
   staleTokens?: Record<string, string> | undefined;
   /** Members that ran without a leader when an unfinished repair began, each as `NAME/UID` of its pod. */

@@ -28,8 +28,10 @@ export function afterRestarts(
   const isNew = workload.templateAnnotations[TEMPLATE_HASH] !== hash;
   const untouched = (pod: LivePod): LivePod =>
     isNew && pod.annotations[TEMPLATE_HASH] === hash ? { ...pod, revision: workload.updateRevision } : pod;
+  const kept = observation.pods.filter(({ name }) => names && !names.includes(name)).map(({ uid }) => uid);
   return {
     ...rest,
+    ...(rest.mustRestart && { mustRestart: rest.mustRestart.filter((uid) => kept.includes(uid)) }),
     workload: { ...workload, templateAnnotations: { ...workload.templateAnnotations, ...marks } },
     pods: observation.pods.map((pod) =>
       names && !names.includes(pod.name)

@@ -47,6 +47,16 @@ export function memberStates(spec: EtcdSpec, { workload, pods, members }: Source
   });
 }
 
+/** Like `memberStates`, but a pod in `mustRestart` counts as outdated whatever its template. */
+export function statesToRestart(spec: EtcdSpec, source: Source, mustRestart: string[] = []): MemberState[] {
+  const isDue = (ordinal: number): boolean =>
+    source.pods.some((pod) => pod.ordinal === ordinal && mustRestart.includes(pod.uid));
+  return memberStates(spec, source).map((state) => {
+    const { templateHash: _, ...outdated } = state;
+    return isDue(state.ordinal) ? outdated : state;
+  });
+}
+
 /**
  * The hash of the template from which a pod was created. If somebody changed the template but not its hash annotation,
  * the pod and the template have the same hash but different controller revisions. The pod's hash is then ignored.

@@ -4,7 +4,7 @@ import { fixedByRestart } from "../data";
 import { readHealth } from "../members";
 import { expected, type LivePod, type LiveWorkload } from "../ports";
 import type { RestartObservation } from "./decide";
-import { memberStates } from "./member-states";
+import { memberStates, statesToRestart } from "./member-states";
 import { readVersions } from "./versions";
 
 /** If the pods take longer to read, the members' answers are too old to go with them. */
@@ -23,7 +23,7 @@ export class RestartObserver {
 
   constructor(
     private readonly cluster: Cluster,
-    known: Pick<Observation, "workload" | "pods">,
+    private readonly known: Pick<Observation, "workload" | "pods" | "mustRestart">,
   ) {
     [this.workload, this.pods] = [known.workload, known.pods];
   }
@@ -38,7 +38,8 @@ export class RestartObserver {
     const isRecent = cluster.ports.clock.monotonic() - startedAt <= TOGETHER_MS;
     const guessed = isRecent && isSeen(workload) && isDeepStrictEqual(pods, lastPods) ? await guess : undefined;
     const { health, members, ...others } = guessed ?? (await this.ask(workload, pods));
-    const states = memberStates(cluster.spec, { workload, pods, members: members.length > 0 ? members : undefined });
+    const source = { workload, pods, members: members.length > 0 ? members : undefined };
+    const states = statesToRestart(cluster.spec, source, this.known.mustRestart);
     return {
       ...others,
       workload,

@@ -6,7 +6,7 @@ import { awaitNames, DialLog } from "../members";
 import type { RollingRestart } from "../plan";
 import type { Member } from "../ports";
 import { afterRestarts } from "./after-restarts";
-import { type MemberState, memberStates } from "./member-states";
+import { type MemberState, memberStates, statesToRestart } from "./member-states";
 import { RestartObserver } from "./observer";
 import { NO_PLAN, type Plan, planRollout } from "./plan";
 import { hashOf, type Rendering, renderStage } from "./render";
@@ -29,7 +29,7 @@ export function planRestarts(
     replicas: spec.replicas,
     voters: votersOf(observation),
     target,
-    members: memberStates(spec, observation),
+    members: statesToRestart(spec, observation, observation.mustRestart),
     templateStage: stageOf(workload.templateAnnotations) ?? PLAIN,
     ...(templateHash && { templateHash }),
     hashOf: (stage) => hashOf(rendering, stage),

@@ -50,7 +50,7 @@ export async function reportUsers(
   const isTold = whole?.lockouts?.some(({ kind }) => kind === lockout?.kind);
   if (lockout?.warning && !isTold) report.warn(lockout.warning, isPreview ? undefined : lockout.summary);
   for (const user of found.passwordless) report.warn(takesNoPassword(user));
-  return [...steps, ...restarts];
+  return own;
 }
 
 /** Like `reportUsers`, for when no member can be queried or a value is unknown. Returns whether there may be steps. */

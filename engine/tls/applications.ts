@@ -16,10 +16,11 @@ import {
   stampOf,
 } from "../applications";
 import { refuse } from "../cluster";
+import { restartingAll } from "../operations/remove-access";
 import type { PlanStep } from "../plan";
 import type { KubePorts } from "../ports";
 import { comingWrite, type Write } from "../sources";
-import { accountStep, changeAccount, newPasswords } from "../users";
+import { accountStep, changeAccount, endingWatches, newPasswords } from "../users";
 import { casNotIn, type Trust } from "../x509";
 import { lackingSecrets, repairCaFiles } from "./ca-files";
 import { caReaders, judgeCaReaders } from "./ca-readers";
@@ -60,7 +61,13 @@ export const restartApplications: KubeAction<Trust | undefined> = {
     const warnings = restarts.flatMap(({ application: { ref }, stuck }) =>
       stuck ? [`${ref} needs a restart to read its new certificates, but ${stuck}`] : [],
     );
-    return { steps, warnings, ...(steps.length > 0 && { kind: "reissue" }) };
+    const setsPassword = steps.some(({ kind }) => kind === "set-password");
+    return {
+      steps,
+      warnings,
+      ...(steps.length > 0 && { kind: "reissue" }),
+      ...(setsPassword && (await restartingAll(planning))),
+    };
   },
 
   async assume(planning) {
@@ -88,7 +95,7 @@ export const restartApplications: KubeAction<Trust | undefined> = {
     // One at a time, so that certificates that break one application do not reach all of them.
     for (const restart of due) {
       for (const change of await newPasswords(observation, restart.application)) {
-        await changeAccount(observation, change);
+        await endingWatches(cluster, () => changeAccount(observation, change));
         journal.note(accountStep(change), "CertificateSynced");
       }
       await restartApplication(cluster, restart, caChanges);

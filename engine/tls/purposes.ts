@@ -23,6 +23,7 @@ interface RestartContext {
 /** The steps of a plan, with each restart labelled with its purposes. */
 export function withPurposes({ rollingRestarts }: Plan, given: RestartContext): PlanStep[] {
   const running = memberStates(given.rendering.spec, given.observation).map(({ stage }) => stage);
+  const { pods, mustRestart = [] } = given.observation;
   return rollingRestarts.flatMap((planned, index) => {
     const changesStage = index > 0 || running.some((stage) => !sameStage(stage, planned.rolling.to));
     const found: Purpose[] = [
@@ -30,6 +31,7 @@ export function withPurposes({ rollingRestarts }: Plan, given: RestartContext): 
       ...trustPurposes(planned.rolling, given),
       ...configPurposes(planned.rolling, given),
       ...foreignPurposes(given),
+      ...(pods.some(({ uid }) => mustRestart.includes(uid)) ? [{ kind: "end-watches" } as const] : []),
     ];
     const purposes = found.length > 0 ? found : [leftOver(planned, given)];
     return planned.steps.map((step) => (step.kind === "restart" ? { ...step, purposes } : step));

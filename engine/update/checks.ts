@@ -11,7 +11,7 @@ import { mentionSpread } from "../operations/replace";
 import { lostDataCause } from "../operations/restore";
 import { DESTRUCTIVE, dueSource, reviewRequests } from "../requests";
 import { isFailing, refuseUnhealthy } from "../restarts";
-import { assertUsersCanSignIn } from "../users";
+import { assertNoneComesBack, assertUsersCanSignIn } from "../users";
 import { mergeTrust } from "../x509";
 import { checkDiskSpace } from "./disk-space";
 import { REQUEST_RULES } from "./order";
@@ -36,7 +36,8 @@ export const CHECKS_AFTER: Check[] = [
 export async function checkMembers(planning: Planning): Promise<Part> {
   const { observation } = await planning.live();
   refuse(historyProblems(observation, planning.cluster.spec, planning.previous));
-  await assertAuthentication(observation.cluster, observation.pods);
+  await assertAuthentication(observation.cluster, observation.pods, planning.previous);
+  await assertNoneComesBack(observation);
   await assertUsersCanSignIn(observation, planning.previous);
   await assertQuota(observation, planning.cluster.spec, planning.previous);
   return {};

@@ -3,6 +3,7 @@ import { trustRevision } from "../../manifests";
 import type { UpdateRequest } from "../action";
 import { assertPermissions } from "../checks";
 import { Cluster, early, FatalError, hasKubernetes, type KubeCluster, type UpdateRecord } from "../cluster";
+import { removeAccess } from "../operations/remove-access";
 import type { KubePorts } from "../ports";
 import { awaitAddedPodObjects } from "../scheduling";
 import { assertGivenSecrets, hasEndingAnchor, type LeafRequest, sourceOf, toleratedOutages } from "../sources";
@@ -73,7 +74,10 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
   ]);
   const { findings } = planner;
   const isKnown = finalCas !== undefined && finalCas.coming === undefined;
-  const changes = findings.steps.some(({ kind }) => kind !== "ask-issuer") || attempt !== undefined;
+  // The second half also begins by removing access, and does not depend on the issuer's answer.
+  const removals = planner.partsOf(removeAccess).flatMap(({ steps = [] }) => steps);
+  const changes =
+    findings.steps.some((step) => step.kind !== "ask-issuer" && !removals.includes(step)) || attempt !== undefined;
   const isProvisional = (await outages).length > 0;
   return {
     ...withPlan(findings),

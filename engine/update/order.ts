@@ -8,6 +8,7 @@ import { joinOldCluster, removeOld } from "../operations/migrate";
 import { move } from "../operations/move";
 import { addPeerServices, dropPeerServices } from "../operations/peers";
 import { addUsersBeforeRestarts } from "../operations/qualify";
+import { removeAccess } from "../operations/remove-access";
 import { REPLACE, replace } from "../operations/replace";
 import { resize, scaleBack } from "../operations/resize";
 import { RECOVER, RESTORE, restore } from "../operations/restore";
@@ -69,6 +70,7 @@ export async function beforeCertificates(update: Update): Promise<Trust | undefi
   // second half, which knows the previous config.
   if (hasTlsMembers((await update.look()).observation)) {
     if ((await update.reviewRequests(DESTRUCTIVE)).ends) return undefined;
+    await update.do(removeAccess, { moment: "first", previous: update.request.previousOfFirstHalf });
     await update.do(shareFieldOwnership);
     await runDueOperations(update, [restore]);
     await bringMembersUp(update);
@@ -82,6 +84,7 @@ export async function beforeCertificates(update: Update): Promise<Trust | undefi
  */
 export async function afterCertificates(update: Update, finalCas: Trust | undefined, renewed = false): Promise<void> {
   await update.check(refuseScaledDown, REQUEST_RULES);
+  await update.do(removeAccess, { moment: "first" });
   const hasNewCertificates = (await issueCertificates(update, finalCas)) || renewed;
   if ((await prepareData(update, finalCas)) === "stop") return;
   await bringMembersUp(update);
@@ -101,6 +104,7 @@ export async function afterCertificates(update: Update, finalCas: Trust | undefi
       finalCas,
       needsNewSecrets || (await mustAwaitNewCertificates(update, { isNew: hasNewCertificates, drops: dropsOldCa })),
     );
+  await update.do(removeAccess, { moment: "after moves" });
   await dropOldCa(update, keptCas);
   await rollToConfig(update, dropsOldCa);
   // Resize after the restarts, so that new members start on the same template as the rest. A new member may reuse an

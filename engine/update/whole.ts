@@ -18,7 +18,7 @@ import { displayText } from "../plan";
 import { memberStates } from "../restarts";
 import { awaitAddedPodObjects } from "../scheduling";
 import { dropSecrets, planFinal, syncMetadata } from "../tls";
-import { noteStaleTokens } from "../users";
+import { assertNoneComesBack, noteStaleTokens } from "../users";
 import type { Trust } from "../x509";
 import { CHECKS_AFTER, CHECKS_BEFORE, warnWithoutQuorum } from "./checks";
 import { Execution } from "./execution";
@@ -49,7 +49,10 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
     const { cluster, previous } = planning;
     // Report problems in the config itself first.
     const { kind } = classify(previous, cluster.spec);
-    if ((await planning.do(admit, firstHalf)) === "new") return { ...(await checkPods(planning)), result: kind };
+    if ((await planning.do(admit, firstHalf)) === "new") {
+      await assertNoneComesBack((await planning.live()).observation);
+      return { ...(await checkPods(planning)), result: kind };
+    }
     for (const check of CHECKS_BEFORE) await planning.check(check);
     await planning.do(syncMetadata);
     await afterCertificates(planning, await firstHalf(), renewed);

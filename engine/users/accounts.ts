@@ -10,8 +10,7 @@ import {
 import {
   CALL_DEADLINE_MS,
   Cluster,
-  hasFormerPassword,
-  type KubeCluster,
+  hasOtherPassword,
   observe,
   Refusal,
   ROOT,
@@ -22,8 +21,10 @@ import {
 import type { PlanStep } from "../plan";
 import type { AccountChange, Accounts, EtcdUser, KubePorts, Permission } from "../ports";
 import { prefixRange } from "../ports";
-import { changeLedger } from "../requests";
+import { refuseDeleted, rememberDeleted } from "./deleted";
 import { verifyEnabled } from "./enabling";
+import { outlivedByWatches } from "./losses";
+import { endingWatches } from "./open-watches";
 import { checkPassword } from "./password-check";
 import { noteStaleTokens, readStaleTokens, renewTokens } from "./stale-tokens";
 import { type Account, accountStep, accountSteps, merged, type Wanted } from "./steps";
@@ -44,6 +45,7 @@ export interface LastAccounts {
 }
 
 export interface AccountPlan {
+  live: Accounts;
   /** The steps that are left. */
   steps: AccountChange[];
   /** The current versions of the Secrets. */
@@ -74,7 +76,8 @@ export async function planAccounts(
   const live = workload
     ? await cluster.askAny(pods, (address) => ports.etcd.accounts(address, CALL_DEADLINE_MS))
     : NONE;
-  wanted.root.isNew = live.on && (await hasFormerPassword(cluster, pods));
+  await refuseDeleted(observation, live);
+  wanted.root.isNew = live.on && (await hasOtherPassword(cluster, pods));
   const passwordless: string[] = [];
   // One at a time, because each check costs the member a bcrypt computation.
   for (const account of live.on ? wanted.accounts : []) {
@@ -93,36 +96,31 @@ export async function planAccounts(
   const passwords = Object.fromEntries(
     wanted.accounts.flatMap(({ name, password }) => (password ? [[name, password]] : [])),
   );
-  return { steps: accountSteps(live, wanted), secrets, passwordless, passwords, tokenLoss, change };
+  return { live, steps: accountSteps(live, wanted), secrets, passwordless, passwords, tokenLoss, change };
 }
 
 /** Runs the steps in order, and reports each. An interrupted update resumes from etcd's current state. */
 export async function settleAccounts(ports: KubePorts, spec: EtcdSpec, last: LastAccounts): Promise<SecretVersions> {
-  const { steps, secrets, passwords, tokenLoss, change } = await planAccounts(ports, spec, last);
+  const { live, steps, secrets, passwords, tokenLoss, change } = await planAccounts(ports, spec, last);
   const cluster = new Cluster(ports, spec);
   const report = (step: PlanStep): void => ports.report.step({ step });
   const planned = steps.map(accountStep);
   await noteStaleTokens(cluster, planned.flatMap((await tokenLoss(planned)).hitBy));
-  await rememberDeleted(cluster, steps);
-  for (const step of steps) {
-    await change(step);
-    report(accountStep(step));
-  }
+  await rememberDeleted(cluster, live, steps);
+  const changeAll = async (): Promise<void> => {
+    for (const step of steps) {
+      await change(step);
+      report(accountStep(step));
+    }
+  };
+  // Such steps are left only if a Secret has changed during the update, or the members did not answer earlier.
+  if (outlivedByWatches(live, steps)) {
+    await endingWatches(cluster, changeAll);
+    ports.report.warn?.("open watches keep the access that was removed. Update again, which restarts the members");
+  } else await changeAll();
   await verifyEnabled(cluster, steps, { passwords, change });
   await renewTokens(cluster, (await readStaleTokens(cluster)).sort(), report);
   return secrets;
-}
-
-/** Records deleted users in the ledger, because restoring a snapshot would otherwise bring them back. */
-async function rememberDeleted(cluster: KubeCluster, steps: AccountChange[]): Promise<void> {
-  const [added, deleted] = ["add-user", "delete-user"].map((kind) =>
-    steps.flatMap((step) => (step.kind === kind && "user" in step ? [step.user] : [])),
-  ) as [string[], string[]];
-  if (added.length + deleted.length === 0) return;
-  await changeLedger(cluster, (ledger) => {
-    const names = [...new Set([...(ledger.deletedUsers ?? []), ...deleted])].filter((name) => !added.includes(name));
-    return { ...ledger, deletedUsers: names.length > 0 ? names : undefined };
-  });
 }
 
 export async function wantedAccounts(
@@ -145,11 +143,21 @@ export async function wantedAccounts(
     if (version !== undefined) secrets[user.name] = version;
     accounts.push({ ...account, isNew: version !== last.secrets?.[user.name] });
   }
-  const gone = last.dropped ?? droppedUsers(last.spec?.auth, auth);
-  // Like its certificates, a qualified name outlives `tls.qualifiedNamesOnly`, but it is deleted with its user.
-  const full = gone.map((name) => qualifiedName(spec, name)).filter((each) => !users.some(({ name }) => name === each));
-  const [dropped, qualified] = [[...new Set([...full, ...gone])], qualifiedUsers(spec)];
+  const [dropped, qualified] = [goneUsers(spec, last), qualifiedUsers(spec)];
   return { wanted: { enabled, root: { password: root.password }, accounts, dropped, qualified }, secrets };
+}
+
+/** The users to delete. Like its certificates, a qualified name outlives `tls.qualifiedNamesOnly`, but it goes with its user. */
+export function goneUsers(spec: EtcdSpec, last: LastAccounts): string[] {
+  const gone = last.dropped ?? droppedUsers(last.spec?.auth, spec.auth);
+  const listed = (spec.auth?.users ?? []).map(({ name }) => name);
+  return [
+    ...new Set([...gone.map((name) => qualifiedName(spec, name)).filter((name) => !listed.includes(name)), ...gone]),
+  ];
+}
+
+export function permissionsOf({ permissions }: UserSpec): Permission[] {
+  return merged(permissions.map(rangeOf));
 }
 
 /** Also returns the version of the user's Secret, if there is one. */
@@ -159,7 +167,7 @@ export async function readAccount(
   user: UserSpec,
 ): Promise<Omit<Account, "isNew"> & { version: string | undefined }> {
   const { password, version } = (await readSecret(ports, namespace, user)) ?? {};
-  return { name: user.name, password, permissions: merged(user.permissions.map(rangeOf)), version };
+  return { name: user.name, password, permissions: permissionsOf(user), version };
 }
 
 /** Users that were taken out of the list. Without a list, the config says nothing about any user. */

@@ -1,10 +1,16 @@
 export type { AccountPlan } from "./accounts";
 export { droppedUsers, planAccounts, type SecretVersions, settleAccounts } from "./accounts";
+export { isOfOtherCluster } from "./cloned";
+export { assertNoneComesBack, deletedButListed, rememberDeleted } from "./deleted";
 export { stillUsedProblems } from "./in-use";
+export { outlivedByWatches } from "./losses";
 export { addingSteps, neededAccounts } from "./needed";
+export { endingWatches } from "./open-watches";
 export { assertUsersCanSignIn } from "./passwordless";
 export { changeAccount, newPasswords } from "./passwords";
+export { findRemovals, type Moment, readsLess } from "./removals";
 export { restoreAccounts } from "./restored";
 export { forgetStaleTokens, noteStaleTokens, readStaleTokens, renewTokens, signInStep } from "./stale-tokens";
 export { accountStep, qualifiedSteps, stepsAfter } from "./steps";
+export { readRestartable } from "./token-holders";
 export { findTokenLoss } from "./token-loss";

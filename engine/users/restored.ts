@@ -8,14 +8,14 @@ import {
   isOnKubernetes,
   makeSecret,
   Refusal,
-  ROOT,
   readUser,
   showsCertificates,
 } from "../cluster";
 import { displayText } from "../plan";
 import type { AccountChange, Accounts, EtcdUser, MemberAddress } from "../ports";
 import { wantedAccounts } from "./accounts";
-import { accountStep, accountSteps, administratorSteps, qualifiedSteps } from "./steps";
+import { ownUserSteps, strangerSteps } from "./cloned";
+import { accountStep, accountSteps, administratorSteps, dropSteps, qualifiedSteps } from "./steps";
 
 /** Facts about the cluster that a snapshot does not contain. */
 export interface CurrentAccounts {
@@ -23,6 +23,8 @@ export interface CurrentAccounts {
   wasOn: boolean;
   /** Users that updates have deleted. */
   deleted: string[];
+  /** Whether the snapshot is another cluster's. */
+  isClone: boolean;
 }
 
 /**
@@ -32,14 +34,27 @@ export interface CurrentAccounts {
 export function restoreAccounts(cluster: Cluster, root: MemberAddress, current: CurrentAccounts): Promise<string[]> {
   const { etcd } = cluster.ports;
   return cluster.retry("the users of the config to be set", async () => {
-    const steps = await stepsFor(cluster, await etcd.accounts(root, CALL_DEADLINE_MS), current).catch(
-      (error: Error) => {
-        throw error instanceof Refusal ? new FatalError("ETCD_AUTH_FAILED", error.message) : error;
-      },
-    );
+    const found = await etcd.accounts(root, CALL_DEADLINE_MS);
+    const first = current.isClone ? strangerSteps(found) : current.deleted.flatMap((name) => dropSteps(found, name));
+    const others = await stepsFor(cluster, afterDeletions(found, first), current).catch((error: Error) => {
+      throw error instanceof Refusal ? new FatalError("ETCD_AUTH_FAILED", error.message) : error;
+    });
+    const steps = [...first, ...others];
     for (const step of steps) await etcd.changeAccounts(root, step, CALL_DEADLINE_MS);
-    return steps.map((step) => displayText(accountStep(step)));
+    return [...new Set(steps.map((step) => displayText(accountStep(step))))];
   });
+}
+
+function afterDeletions({ on, users, roles }: Accounts, steps: AccountChange[]): Accounts {
+  const hasUser = (name: string): boolean => !steps.some((step) => step.kind === "delete-user" && step.user === name);
+  const hasRole = (name: string): boolean => !steps.some((step) => step.kind === "delete-role" && step.role === name);
+  return {
+    on,
+    users: Object.fromEntries(
+      Object.entries(users).flatMap(([name, has]) => (hasUser(name) ? [[name, has.filter(hasRole)]] : [])),
+    ),
+    roles: Object.fromEntries(Object.entries(roles).filter(([name]) => hasRole(name))),
+  };
 }
 
 /** Other users stay as in the snapshot. A snapshot from before authentication was turned on must not open the cluster. */
@@ -53,7 +68,11 @@ async function stepsFor(cluster: Cluster, found: Accounts, current: CurrentAccou
   const qualified = qualifiedUsers(cluster.spec);
   const root = isOnHosts(cluster) ? cluster.ports.root : undefined;
   if (root) return rootStepsOnHosts(found, root, current);
-  if (!auth && (!found.on || showsCertificates(cluster.spec))) return qualifiedSteps(found, qualified);
+  if (!auth && (!found.on || showsCertificates(cluster.spec)))
+    return [
+      ...(current.isClone && found.on ? ownUserSteps(cluster.spec, found) : []),
+      ...qualifiedSteps(found, qualified),
+    ];
   const rule = "is required, because etcd's authentication is on in this data";
   if (!isOnKubernetes(cluster))
     throw new FatalError(
@@ -69,16 +88,15 @@ async function stepsFor(cluster: Cluster, found: Accounts, current: CurrentAccou
   const { wanted } = await wantedAccounts(ports, spec, own, {});
   // A snapshot from before authentication was turned on must not open the cluster to everybody.
   const enabled = auth.enabled ?? (found.on || current.wasOn);
-  const kept = [ROOT, own.name, ...wanted.accounts.map(({ name }) => name)];
-  const dropped = current.deleted.filter((name) => !kept.includes(name));
+  // If the config lists a deleted user, the end of the update refuses to create it.
+  const accounts = wanted.accounts.filter(({ name }) => !current.deleted.includes(name));
   const steps = [
     ...(enabled ? administratorSteps(found, own) : []),
-    ...accountSteps(found, { ...wanted, enabled: undefined, dropped, qualified: [] }),
+    ...accountSteps(found, { ...wanted, accounts, enabled: undefined, qualified: [] }),
   ];
-  const staying = qualified.filter(({ name, short }) => !dropped.includes(name) && !dropped.includes(short));
   return [
     ...steps,
-    ...qualifiedSteps(found, staying, steps),
+    ...qualifiedSteps(found, qualified, steps),
     ...(enabled === found.on ? [] : [{ kind: enabled ? "enable" : "disable" } as const]),
   ];
 }

@@ -71,19 +71,21 @@ export function administratorSteps(live: Accounts, { name, password }: EtcdUser)
 }
 
 export function stepsFor(live: Accounts, account: Account): AccountChange[] {
-  const { name: role, permissions } = account;
+  const { name, permissions } = account;
+  return [...addRole(live, name), ...permissionSteps(live, name, permissions), ...userSteps(live, account)];
+}
+
+export function permissionSteps(live: Accounts, role: string, permissions: Permission[]): AccountChange[] {
   const has = live.roles[role] ?? [];
   const surplus = has.filter((each) => !permissions.some((wanted) => sameRange(wanted, each)));
   const missing = permissions.filter(
     (wanted) => !has.some((each) => sameRange(wanted, each) && each.access === wanted.access),
   );
   return [
-    ...addRole(live, role),
     // A grant for the same keys replaces the earlier one.
     ...missing.map((permission) => ({ kind: "grant", role, permission }) as const),
     // Revoke after granting, so that a client whose prefix is widened is never denied.
     ...surplus.map((permission) => ({ kind: "revoke", role, permission }) as const),
-    ...userSteps(live, account),
   ];
 }
 
@@ -104,7 +106,7 @@ function userSteps(
   ];
 }
 
-function dropSteps(live: Accounts, name: string): AccountChange[] {
+export function dropSteps(live: Accounts, name: string): AccountChange[] {
   return [
     ...(live.users[name] ? [{ kind: "delete-user", user: name } as const] : []),
     ...(live.roles[name] ? [{ kind: "delete-role", role: name } as const] : []),

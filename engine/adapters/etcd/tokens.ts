@@ -31,6 +31,8 @@ const EARLY_MS = 100;
 export class Tokens {
   /** An empty token means that authentication is off. */
   readonly #known = new Map<string, string>();
+  /** The keys whose passwords etcd has rejected, so that calls with `orCertificate` do not try them again. */
+  readonly #rejected = new Set<string>();
 
   /** Runs a call as the user of the member address, or without a user if it has none. */
   async use<T>(
@@ -42,6 +44,7 @@ export class Tokens {
     if (!user) return run({ deadline });
     const key = keyOf(host, user);
     const known = this.#known.get(key);
+    if (known === undefined && user.orCertificate && this.#rejected.has(key)) return run({ deadline });
     if (known !== undefined) {
       try {
         return await run(withToken(known, deadline));
@@ -53,7 +56,11 @@ export class Tokens {
       }
     }
     this.#known.delete(key);
-    const token = await authenticate(client, user, deadline);
+    const token = await authenticate(client, user, deadline).catch((error: Error) => {
+      if (!user.orCertificate || !error.message.includes(WRONG_PASSWORD)) throw error;
+      this.#rejected.add(key);
+    });
+    if (token === undefined) return run({ deadline });
     this.#known.set(key, token);
     return run(withToken(token, deadline));
   }

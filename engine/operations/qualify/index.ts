@@ -1,12 +1,12 @@
-import { qualifiedUsers } from "../../../config";
+import { qualifiedUsers, same } from "../../../config";
 import type { KubeAction, Update } from "../../action";
 import { CALL_DEADLINE_MS } from "../../cluster";
 import { type AccountChange, type KubePorts, tolerate } from "../../ports";
-import { accountStep, addingSteps, changeAccount, neededAccounts, qualifiedSteps } from "../../users";
+import { accountStep, addingSteps, changeAccount, deletedButListed, neededAccounts, qualifiedSteps } from "../../users";
 
 /**
  * Adds the users of applications and of `tls.qualifiedNamesOnly`, which must exist before a client or the update itself
- * signs in with them. Changes that revoke access are left to the Authentication resource, which runs last.
+ * signs in with them. `removeAccess` has the changes that take access away.
  */
 export const addUsersBeforeRestarts: KubeAction = {
   needsKubernetes: true,
@@ -15,7 +15,11 @@ export const addUsersBeforeRestarts: KubeAction = {
   readOnly: "assume",
   assume: async () => ({}),
 
-  plan: async (planning) => ({ steps: (await dueChanges(planning)).map(accountStep) }),
+  async plan(planning) {
+    const earlier = planning.parts.flatMap(({ steps = [] }) => steps);
+    const steps = (await dueChanges(planning)).map(accountStep);
+    return { steps: steps.filter((step) => !earlier.some((each) => same(each, step))) };
+  },
 
   async run(running) {
     for (const change of await dueChanges(running)) {
@@ -35,6 +39,7 @@ async function dueChanges(update: Update<KubePorts>): Promise<AccountChange[]> {
     .askAny(pods, (address) => cluster.ports.etcd.accounts(address, CALL_DEADLINE_MS))
     .catch(tolerate("no-answer"));
   if (!live?.on) return [];
-  const own = needed.flatMap((account) => addingSteps(live, account));
+  const deleted = await deletedButListed(update.cluster, live);
+  const own = needed.filter(({ name }) => !deleted.includes(name)).flatMap((account) => addingSteps(live, account));
   return [...own, ...qualifiedSteps(live, qualified, own)];
 }

@@ -11,7 +11,7 @@ import type { TrialSource } from "../../../manifests";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, failedStep, type Observation } from "../../cluster";
 import { isFailure } from "../../ports";
 import { changeLedger, dataRequest, type Ledger, positionOf, requestProblem, type Staged } from "../../requests";
-import { restoreAccounts } from "../../users";
+import { isOfOtherCluster, restoreAccounts } from "../../users";
 import { makeFit } from "./fit";
 import { hasLeader, insteadOf } from "./recovery-problems";
 import { isOnlyStaged, programOf, type RestoreState } from "./restore-state";
@@ -42,7 +42,8 @@ export class Proof {
   async stage(into = this.spareClaim): Promise<{ staged: Staged; changes: string[] }> {
     const { cluster } = this;
     const from = await cluster.retry("the source of the data", () => this.source());
-    const current = { wasOn: await this.hasAuthentication(), deleted: this.ledger.deletedUsers ?? [] };
+    const { deletedUsers: deleted = [] } = this.ledger;
+    const current = { wasOn: await this.hasAuthentication(), deleted, isClone: this.isClone(from) };
     await this.site.deleteClaims(cluster, [into]);
     await this.site.createClaim?.(cluster, into);
     return withTrial(this.site, cluster, { from, into }, async (trial) => {
@@ -61,6 +62,11 @@ export class Proof {
       if (!(error instanceof UnusableData) || !this.named) throw error;
       throw this.failure(error.message, `Name another member. ${this.site.givingUp(cluster, this.named)}`);
     });
+  }
+
+  private isClone(from: TrialSource): boolean {
+    const { spec } = this.cluster;
+    return "place" in from && from.place === spec.backup?.restore?.from && isOfOtherCluster(spec, from.place);
   }
 
   private get spareClaim(): string {

@@ -1,9 +1,10 @@
-import { type EtcdSpec, isSnapshot, memberName, withoutToken } from "../../../config";
+import { type EtcdSpec, isSnapshot, keyName, memberName, withoutToken } from "../../../config";
 import { PLAIN, stageOf } from "../../../manifests";
 import { type Observation, refuse, withFirstMember } from "../../cluster";
 import { claimName } from "../../data";
 import type { PlanStep } from "../../plan";
 import { dataRequest, declineStep, type Ledger, requestProblem } from "../../requests";
+import { isOfOtherCluster } from "../../users";
 import { restoreProblems } from "./restore-case";
 import { type RestoreState, readRestoreState } from "./restore-state";
 import { restoreSteps } from "./restore-steps";
@@ -47,7 +48,7 @@ export async function planRestore(
   const after = { ...afterSteps(observation, spec, steps, members), ...(replaces && { leader: first.members![0]! }) };
   return {
     steps,
-    notes: states.flatMap((each) => notesFor(each, spec)),
+    notes: [...states.flatMap((each) => notesFor(each, spec)), ...cloneNotes(steps, spec, ledger)],
     after,
     replaces,
     members,
@@ -65,6 +66,15 @@ async function following(
   const running = { runs: true, answers: true, serves: true, claims: [claimName(spec, last.first)], survivors: [] };
   const first = await siteOf(cluster).firstFor(cluster.withSpec(spec), goal);
   return { restore: { token: goal, members: spec.hosts ? spec.replicas : 1 }, goal, first, ...running };
+}
+
+function cloneNotes(steps: PlanStep[], spec: EtcdSpec, { entries }: Ledger): string[] {
+  const { from, snapshot = "" } = spec.backup?.restore ?? {};
+  const isOwn = !from || !isOfOtherCluster(spec, from) || entries.some(({ saved }) => saved === withoutToken(snapshot));
+  if (isOwn || !steps.some(({ kind }) => kind === "verify")) return [];
+  return [
+    `the snapshot is another cluster's, so its users and passwords are removed: only root and ${keyName("auth.users")} can sign in`,
+  ];
 }
 
 function notesFor({ restore, goal, first, answers, serves }: RestoreState, spec: EtcdSpec): string[] {

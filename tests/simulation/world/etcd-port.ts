@@ -312,7 +312,9 @@ export class SimulatedEtcd implements EtcdPort {
     if (user) {
       const accepted = [user.password, user.formerPassword].includes(etcdUser.password);
       const same = user.name === etcdUser.name && accepted;
-      return same ? undefined : "etcdserver: authentication failed, invalid user ID or password";
+      return same || (user.orCertificate && credentials?.certificate)
+        ? undefined
+        : "etcdserver: authentication failed, invalid user ID or password";
     }
     return scheme === "https" && credentials?.certificate ? undefined : "etcdserver: user name is empty";
   }

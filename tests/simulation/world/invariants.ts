@@ -1,4 +1,5 @@
 import { ledgerName, trustBundleName } from "../../../config";
+import type { Ledger } from "../../../engine/requests";
 import { PLAIN, type PlaneStage, type Stage, stageOf } from "../../../manifests";
 import { CopyJudge } from "./data/copy-judge";
 import { usersOf } from "./kube-port";
@@ -127,6 +128,7 @@ export class Invariants {
     if (
       pod?.revision === this.world.workload?.observed.revision &&
       !this.world.extraReadinessMs &&
+      !this.ledger().mustRestart?.includes(pod.uid) &&
       !this.isToLeave(target)
     )
       this.fail(`${name} is restarted although it is on the newest revision`);
@@ -187,8 +189,11 @@ export class Invariants {
   }
 
   private isRestoring(): boolean {
-    const ledger = this.world.configMaps.get(ledgerName(this.world.spec))?.data["ledger.json"];
-    return ledger !== undefined && JSON.parse(ledger).restoring?.phase !== undefined;
+    return this.ledger().restoring?.phase !== undefined;
+  }
+
+  private ledger(): Partial<Ledger> {
+    return JSON.parse(this.world.configMaps.get(ledgerName(this.world.spec))?.data["ledger.json"] ?? "{}");
   }
 
   /** A claim of somebody else goes only on request, and only if it has the data of a member. */

@@ -1,0 +1,101 @@
+import { certificateOf, type EtcdSpec, ownCertificates, roleOf, type UserSpec } from "../../config";
+import { declaredWorkloads, readVisibleClients } from "../applications";
+import { hasOtherPassword, type KubeObservation, Refusal, ROOT, readUser } from "../cluster";
+import type { AccountChange, Accounts, EtcdUser } from "../ports";
+import { goneUsers, permissionsOf } from "./accounts";
+import { lostRights } from "./losses";
+import { userNamesOf } from "./names";
+import { unlessMissing } from "./needed";
+import { checkPassword } from "./password-check";
+import { dropSteps, permissionSteps } from "./steps";
+
+/** Access is removed `first`, unless an application needs it until it has restarted. Then it goes `after moves`. */
+export type Moment = "first" | "after moves";
+
+/** The changes that take access away at this moment: old passwords, narrowed permissions and removed users. */
+export async function findRemovals(
+  observation: KubeObservation,
+  live: Accounts,
+  { previous, moment }: { previous: EtcdSpec | undefined; moment: Moment },
+): Promise<AccountChange[]> {
+  const { spec, ports } = observation.cluster;
+  const own = await readUser(ports, spec.namespace, spec.auth!);
+  const isDue = (name: string): boolean => moment !== "first" || !previous || !isMoving(name, previous, spec);
+  const narrowed = (spec.auth?.users ?? []).filter(
+    (user) => isDue(user.name) && lostRights(live.roles[user.name] ?? [], permissionsOf(user)).length > 0,
+  );
+  return [
+    ...goneUsers(spec, { spec: previous })
+      .filter((name) => isDue(name) && name !== own.name)
+      .flatMap((name) => dropSteps(live, name)),
+    ...narrowed.flatMap((user) => permissionSteps(live, user.name, permissionsOf(user))),
+    ...(await changedPasswords(observation, live, own, moment)),
+  ];
+}
+
+/** Whether the configs alone show that somebody may no longer read. */
+export function readsLess(previous: EtcdSpec | undefined, spec: EtcdSpec): boolean {
+  if (!previous?.auth?.enabled || !spec.auth?.users) return false;
+  return (previous.auth.users ?? []).some((before) => {
+    const after = userIn(spec, before.name);
+    return !after || lostRights(permissionsOf(before), permissionsOf(after)).includes("read");
+  });
+}
+
+/** Whether an application that stays goes from this user to another, or from some of its keys to others. */
+function isMoving(name: string, previous: EtcdSpec, spec: EtcdSpec): boolean {
+  const [before, after] = [userIn(previous, name), userIn(spec, name)];
+  const declared = declaredWorkloads(spec).map(({ ref }) => ref);
+  const aliases = ownCertificates(previous.tls)
+    .filter(({ alias, commonName }) => roleOf(alias) === "client" && userNamesOf(previous, commonName).includes(name))
+    .map(({ alias }) => alias);
+  const workloads = declaredWorkloads(previous).filter(
+    ({ alias, ref }) => aliases.includes(alias) && declared.includes(ref),
+  );
+  if (after)
+    return workloads.length > 0 && (!before || lostRights(permissionsOf(after), permissionsOf(before)).length > 0);
+  const passesSecretOn = spec.auth!.users!.some(({ secretName }) => secretName && secretName === before?.secretName);
+  return (
+    passesSecretOn ||
+    aliases.some((alias) => {
+      const leaf = certificateOf(spec.tls, alias);
+      if (!leaf) return workloads.some((each) => each.alias === alias);
+      return leaf.commonName !== certificateOf(previous.tls, alias)!.commonName;
+    })
+  );
+}
+
+function userIn({ auth }: EtcdSpec, name: string): UserSpec | undefined {
+  return auth?.users?.find((user) => user.name === name);
+}
+
+/** A pod that reads the Secret keeps using the old password until it restarts. */
+async function changedPasswords(
+  observation: KubeObservation,
+  live: Accounts,
+  own: EtcdUser,
+  moment: Moment,
+): Promise<AccountChange[]> {
+  const { cluster, pods } = observation;
+  const { auth } = cluster.spec;
+  const changed: { user: string; password: string; waitsFor: string | undefined }[] = [];
+  // Without root's old password, no snapshot can be taken until the new one is set.
+  if (await hasOtherPassword(cluster, pods))
+    changed.push({ user: ROOT, password: own.password, waitsFor: own.formerPassword && auth!.secretName });
+  // One at a time, because each check costs the member a bcrypt computation.
+  for (const user of (auth!.users ?? []).filter(({ name, secretName }) => secretName && live.users[name])) {
+    const [{ name, password } = { name: user.name }] = await unlessMissing(cluster, user).catch(leftToAuthentication);
+    if (password !== undefined && (await checkPassword(observation, { name, password })) === "other")
+      changed.push({ user: name, password, waitsFor: user.secretName });
+  }
+  const clients = moment === "first" && changed.length > 0 ? await readVisibleClients(cluster, []) : [];
+  return changed
+    .filter(({ waitsFor = "" }) => !clients.some(({ secrets }) => secrets.includes(waitsFor)))
+    .map(({ user, password }) => ({ kind: "set-password", user, password }));
+}
+
+/** The Authentication resource reports a Secret that cannot be used. */
+function leftToAuthentication(error: Error): never[] {
+  if (error instanceof Refusal) return [];
+  throw error;
+}

@@ -34,7 +34,7 @@ const user = section({
   secretName: text(OBJECT_NAME)
     .optional()
     .describe(
-      "Name of a Secret of any type in the cluster's namespace, with this user's `username` and `password`. The next update applies a changed password, which invalidates the user's tokens. etcd accepts no password for a user created without one. Default: no password; the user presents a client certificate with its name as the common name.",
+      "Name of a Secret of any type in the cluster's namespace, with this user's `username` and `password`. The next update applies a changed password, and ends open watches with a rolling restart. etcd accepts no password for a user created without one. Default: no password; the user presents a client certificate with its name as the common name.",
     ),
   permissions: list(permission).prefault([]).describe("The keys that the user may read and write. Default: none."),
 });
@@ -79,6 +79,6 @@ export const auth = section({
   users: list(user)
     .optional()
     .describe(
-      "Users that updates create and maintain, each with a role of the same name. Removing a user from the list deletes it, but removing the whole list deletes none. Other users and roles are left alone.",
+      "Users that updates create and maintain, each with a role of the same name. Removing a user from the list deletes it for good, but removing the whole list deletes none. If a user loses read access, a rolling restart ends its open watches. Other users and roles are left alone.",
     ),
 });

@@ -4,7 +4,6 @@ import { type OwnerClaim, sharedManagers } from "../checks";
 import {
   type Cluster,
   contains,
-  isOnKubernetes,
   type Observation,
   observe,
   readBundle,
@@ -105,7 +104,7 @@ export async function lookAt(cluster: Cluster, request: UpdateRequest, previous?
   const [observed, live, ledger] = await Promise.all([
     observe(cluster),
     readBundle(cluster),
-    isOnKubernetes(cluster) ? readLedger(cluster, undefined) : undefined,
+    (cluster.spec.auth ?? previous?.auth) ? readLedger(cluster, undefined) : undefined,
   ]);
   const running = mayGoBack(observed, cluster.spec)
     ? cluster.spec

@@ -148,9 +148,9 @@ function onKubernetes(): void {
   });
 
   step(
-    "an update fails with a wrong password",
+    "an update fails with a wrong user",
     async () => {
-      run.give({ root: { password: second } });
+      run.give({ root: { username: "other", password: second } });
       expect(await run.outputs.failing("up --yes --skip-preview --json")).toContain("authentication failed");
       await collect();
     },

@@ -41,12 +41,12 @@ test("a renamed user has its permissions before its certificate exists, and the 
 test("permissions are added before the restart, and taken away after it", async () => {
   const story = await begin();
   const moved = [{ name: "app0", permissions: [{ access: "readwrite", prefix: "/shop/" }] }];
-  const { planned, preview } = await story.step(specOf(story, "app0", moved, { rotate: "1" }));
+  const { planned } = await story.step(specOf(story, "app0", moved, { rotate: "1" }));
   expect(planned.filter((step) => step === RESTART || step.startsWith("users"))).toEqual([
     "users: let app0 read and write keys that begin with /shop/",
     RESTART,
+    "users: no longer let app0 read and write keys that begin with /orders/",
   ]);
-  expect(preview.notes.at(-1)).toBe("users: no longer let app0 read and write keys that begin with /orders/");
 });
 
 test("the old user is not deleted while pods that no update can restart sign in with it", async () => {
@@ -75,5 +75,6 @@ test("a new password is set right before the restart of the pods that read it", 
   const SET = "users: set the password of job";
   expect((await story.step(specOf(story, "app0", users, { rotate: "1" }))).planned).not.toContain(SET);
   putSecret(story, "job", "third");
-  expect((await story.step(specOf(story, "app0", users, { rotate: "2" }))).planned.slice(-2)).toEqual([SET, RESTART]);
+  const { planned } = await story.step(specOf(story, "app0", users, { rotate: "2" }));
+  expect(planned.slice(planned.indexOf(SET))).toEqual([SET, RESTART, "pass 1/1: restart db-0", RESTART]);
 });

@@ -94,6 +94,7 @@ test("full names have their users' roles before certificates have them, and go w
   });
   await scenario.once(from("ca-a", ON, auth([])));
   expect(Object.keys(accounts.known.users)).toEqual(["root", `root${DOMAIN}`]);
+  accounts.change({ kind: "add-user", user: "orders" });
   await scenario.once(from("ca-a", ON, orders));
   expect(accounts.known.users).toEqual(then);
 });

@@ -57,9 +57,13 @@ test.each([
   { name: "a move", change: { storage: { class: "fast" } }, cause: "replacing a member" },
   { name: "more members", change: { replicas: 5 }, cause: "removing members" },
   { name: "fewer members", base: { replicas: 5 }, change: { replicas: 3 }, cause: "removing members" },
-  { name: "a new password", password: "app", cause: "a new password", who: "user app" },
-  { name: "a new password and a restart", password: "app", change: RESTART, cause: "restarting members" },
-  { name: "a new password and a rotation", password: "app", change: ROTATION, cause: "password", who: "user app" },
+  // Once for the password, so that it works during the rolling restart, and once for its token.
+  { name: "a new password", password: "app", cause: "restarting members", restarts: 2 },
+  { name: "a new password and a restart", password: "app", change: RESTART, cause: "restarting members", restarts: 2 },
+  { name: "a new password and a rotation", password: "app", change: ROTATION, cause: "restarting members", restarts: 2 },
+  { name: "the password of another user", password: "job", cause: "restarting members" },
+  { name: "a deleted user", change: { auth: { users: [APP, WEB] } }, cause: "restarting members", who: "user app" },
+  { name: "JWT: a new password", base: WITH_JWT, password: "app" },
   { name: "a switch to JWT", change: WITH_JWT, cause: "the JWT signing method or its key" },
   { name: "a switch from JWT", base: WITH_JWT, change: { auth: { jwt: undefined } }, cause: "or its key" },
   { name: "JWT: another key", base: WITH_JWT, change: { auth: { jwt: { ...JWT, key: "b" } } }, cause: "or its key" },
@@ -89,7 +93,6 @@ test.each([
 test.each([
   { name: "a rotation", change: ROTATION, restarts: 1 },
   { name: "a new user", change: NEW_USER },
-  { name: "a deleted user", change: { auth: { users: [APP, WEB] } } },
   { name: "a defragmentation", change: { maintenance: { defragment: "1" } } },
   {
     name: "a restart with certificates and root alone",
@@ -173,13 +176,6 @@ test("a workload is not restarted with the password of a user that the update de
   const clients = [{ name: "app", commonName: "", restart: ["deployment/app"] }, { name: "web" }];
   const story = await PasswordStory.begin({ ...WITH_JWT, tls: { clients } });
   expect((await update(story, { auth: { users: [JOB, WEB] } })).restarts).toBe(0);
-});
-
-test("the password of one user concerns no other", async () => {
-  const story = await PasswordStory.begin();
-  story.putPassword("job", "second");
-  const result = await update(story);
-  expect([aboutTokens(result.preview), result.restarts]).toEqual([[expect.stringContaining("the user job.")], 0]);
 });
 
 test("root is named if an application reads its Secret, and so is a user that the config does not know", async () => {

@@ -1,6 +1,6 @@
 import "./world/quick";
 import type { EtcdSpec, UserSpec } from "../../config";
-import { killEverywhere, Scenario, tlsSpec } from "./world";
+import { killEverywhere, plainSpec, Scenario, tlsSpec } from "./world";
 
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 
@@ -69,33 +69,55 @@ test("a changed password is set, a changed permission replaced, and a user that 
       { access: "write", key: "/beat" },
     ],
   };
-  const { preview } = await scenario.once(specWith({ enabled: true, users: [reader] }));
-  expect(preview.notes.filter((line) => line.startsWith("users: "))).toEqual([
+  const { planned } = await scenario.once(specWith({ enabled: true, users: [reader] }));
+  expect(planned.filter((line) => line.startsWith("users: "))).toEqual([
+    "users: delete the user job",
+    "users: delete the role job",
     "users: let app read keys that begin with /app/",
     "users: let app write the key /beat",
     "users: set the password of app",
-    "users: delete the user job",
-    "users: delete the role job",
   ]);
   expect(scenario.world.accounts.passwords.app).toBe("third");
   scenario.verify();
 });
 
-test("root gets a new password while the Secret also has the previous one, also if the update restarts members", async () => {
+const SET_ROOT = "users: set the password of root";
+
+test("root's certificate sets a new password, before the snapshot that needs it", async () => {
   const scenario = await settled();
-  const spec = specWith({ enabled: true });
-  await scenario.once(spec);
+  const { backup } = tlsSpec(3, { backup: { schedule: "0 * * * *", before: true } });
+  await scenario.once({ ...specWith({ enabled: true }), backup });
   putSecret(scenario, "root", "another");
-  await expect(scenario.once(spec)).rejects.toThrow(/invalid user ID or password/);
-  putSecret(scenario, "root", "another", "first");
-  const restarting = { ...spec, restartToken: "again" };
-  const { preview, recorded } = await scenario.once(restarting);
-  expect(preview.notes).toContain("users: set the password of root");
-  expect(recorded.some((step) => step.includes("restart"))).toBe(true);
+  const { tls } = tlsSpec(3, { tls: { issuerRef: { name: "ca-b", kind: "Issuer" } } });
+  const spec = { ...specWith({ enabled: true }), backup, tls };
+  const { planned, recorded } = await scenario.once(spec);
+  expect([recorded[0], recorded]).toEqual([SET_ROOT, planned]);
+  expect(recorded.join()).toContain("snapshot");
   expect(scenario.world.etcdUser).toEqual({ name: "root", password: "another" });
-  await scenario.checkQuiet(restarting);
-  putSecret(scenario, "root", "another");
-  await scenario.checkQuiet(restarting);
+  await scenario.checkQuiet(spec, 1);
+  scenario.verify();
+});
+
+test.each([
+  ["without root's certificate", plainSpec(), "etcd-root"],
+  ["in another Secret, which an older config may name", tlsSpec(), "etcd-old"],
+])("a new password of root %s needs formerPassword", async (_, base, secretName) => {
+  const scenario = await Scenario.settled(base);
+  const put = (...passwords: [string, string?]): void => {
+    putSecret(scenario, "root", ...passwords);
+    scenario.world.secrets.set(secretName, scenario.world.secrets.get("etcd-root")!);
+  };
+  put("first");
+  await scenario.once({ ...base, auth: { secretName: "etcd-root", enabled: true } });
+  const spec = { ...base, auth: { secretName, enabled: true } };
+  put("another");
+  await expect(scenario.once(spec)).rejects.toThrow(/invalid user ID or password.*etcd still has as formerPassword/s);
+  put("another", "first");
+  expect((await scenario.once(spec)).recorded[0]).toBe(SET_ROOT);
+  expect(scenario.world.etcdUser).toEqual({ name: "root", password: "another" });
+  await scenario.checkQuiet(spec, 1);
+  put("another");
+  await scenario.checkQuiet(spec, 1);
   scenario.verify();
 });
 

@@ -16,7 +16,7 @@ async function restored(spec, user = undefined, isOnHosts = false) {
   const content = foreignContent({ accounts, passwords: { root: "unknown" } });
   await faults.run(({ kube, ...ports }) => {
     const cluster = new Cluster({ ...ports, ...(!isOnHosts && { kube }), etcd: new TrialEtcd("", content) }, spec);
-    return restoreAccounts(cluster, {}, { wasOn: false, deleted: [] });
+    return restoreAccounts(cluster, {}, { wasOn: false, deleted: [], isClone: false });
   });
   return content;
 }

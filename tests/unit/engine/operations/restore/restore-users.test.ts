@@ -49,3 +49,45 @@ test("a snapshot from before authentication does not turn it off", async () => {
   await stack.succeed({ auth: { secretName: "root" }, restore: stack.world.snapshots.ordinary[0] });
   expect(stack.world.etcdUser).toEqual({ name: "root", password: "old" });
 });
+
+test("a deleted user does not come back with a snapshot after the config has lost its list", async () => {
+  await stack.succeed({ auth: auth("app") });
+  await stack.succeed({ auth: undefined, restore });
+  expect(Object.keys(stack.world.accounts.known.users)).toEqual(["root", "app"]);
+});
+
+test("a snapshot does not bring back a permission", async () => {
+  const narrowed = { ...auth(), users: [user("app"), { ...user("guest"), permissions: [] }] };
+  await stack.succeed({ auth: narrowed, restore });
+  expect(stack.world.accounts.known.roles.guest).toEqual([]);
+});
+
+describe("with restore.from", () => {
+  const from = (claim: string): object => {
+    const object = { kind: "PersistentVolumeClaim", metadata: { name: claim }, spec: {}, status: { phase: "Bound" } };
+    stack.world.surroundings.set(`PersistentVolumeClaim/${claim}`, object);
+    const content = stack.world.snapshots.files.get(restore)!;
+    content.accounts.users.legacy = ["guest"];
+    content.passwords = { root: "theirs", app: "theirs", guest: "theirs", legacy: "theirs" };
+    return { claim };
+  };
+
+  test.each([
+    ["a list", { ...auth(), users: [user("app"), { name: "guest" }] }, ["root", "app", "guest"]],
+    ["no list", { secretName: "root" }, ["root"]],
+    ["no auth", undefined, ["root"]],
+  ])("a clone with %s keeps no user or password of its source", async (_, config, users) => {
+    const changes = { auth: config, restore, from: from("production-backups") };
+    expect((await stack.preview(changes)).notes.join()).toContain("its users and passwords are removed");
+    await stack.succeed(changes);
+    const { known, passwords } = stack.world.accounts;
+    expect(Object.keys(known.users)).toEqual(users);
+    expect(users.map((name) => passwords[name])).not.toContain("theirs");
+  });
+
+  test("the cluster's own snapshots keep the users that somebody has created by hand", async () => {
+    await stack.succeed({ restore, from: from("db-backups") });
+    expect(stack.world.accounts.passwords).toMatchObject({ legacy: "theirs", app: "old" });
+    expect(stack.world.accounts.known.users.legacy).toEqual(["guest"]);
+  });
+});

@@ -111,14 +111,14 @@ export interface AuthArgs {
   enabled?: boolean | undefined;
   /** Issues JWTs for password logins. They survive member restarts, but become invalid after `ttl`, or when the key or any user or role changes. Changes trigger a rolling restart. Default: etcd's simple tokens, which a member forgets when it restarts. */
   jwt?: JwtArgs | undefined;
-  /** Users that updates create and maintain, each with a role of the same name. Removing a user from the list deletes it, but removing the whole list deletes none. Other users and roles are left alone. */
+  /** Users that updates create and maintain, each with a role of the same name. Removing a user from the list deletes it for good, but removing the whole list deletes none. If a user loses read access, a rolling restart ends its open watches. Other users and roles are left alone. */
   users?: UserArgs[] | undefined;
 }
 
 export interface UserArgs {
   /** Name of the user, and of its role in etcd. */
   name: pulumi.Input<string>;
-  /** Name of a Secret of any type in the cluster's namespace, with this user's `username` and `password`. The next update applies a changed password, which invalidates the user's tokens. etcd accepts no password for a user created without one. Default: no password; the user presents a client certificate with its name as the common name. */
+  /** Name of a Secret of any type in the cluster's namespace, with this user's `username` and `password`. The next update applies a changed password, and ends open watches with a rolling restart. etcd accepts no password for a user created without one. Default: no password; the user presents a client certificate with its name as the common name. */
   secretName?: pulumi.Input<string> | undefined;
   /** The keys that the user may read and write. Default: none. */
   permissions?: PermissionArgs[] | undefined;

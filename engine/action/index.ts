@@ -15,6 +15,7 @@ export {
   type Running,
   type Update,
 } from "./action";
+export { restartingAll } from "./must-restart";
 export { withNewVolumes } from "./new-volumes";
 export {
   hasMaterial,

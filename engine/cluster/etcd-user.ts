@@ -77,3 +77,8 @@ export function showsCertificates(spec: EtcdSpec): boolean {
 export function deleteUserCommand(name: string): string {
   return `\`etcdctl user delete ${quote(name)}\``;
 }
+
+/** The command that creates an etcd user, for messages. It prompts for the password. */
+export function addUserCommand(name: string, hasPassword: boolean): string {
+  return `\`etcdctl user add ${quote(name)}${hasPassword ? "" : " --no-password"}\``;
+}

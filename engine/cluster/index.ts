@@ -13,6 +13,7 @@ export { blamedIn, CORRUPT, type Corruption, corruptionText, readCorruption } fr
 export { isBeingDeleted } from "./deletion";
 export {
   AUTH_PATH,
+  addUserCommand,
   deleteUserCommand,
   makeSecret,
   ROOT,

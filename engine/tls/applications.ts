@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { certificateOf, classify, describeProblem, type LeafSpec } from "../../config";
 import type { KubeAction, Planning } from "../action";
-import { type Check, kubeCheck } from "../action";
+import { type Check, kubeCheck, restartingAll } from "../action";
 import {
   type CaChanges,
   declaredWorkloads,
@@ -16,7 +16,6 @@ import {
   stampOf,
 } from "../applications";
 import { refuse } from "../cluster";
-import { restartingAll } from "../operations/remove-access";
 import type { PlanStep } from "../plan";
 import type { KubePorts } from "../ports";
 import { comingWrite, type Write } from "../sources";

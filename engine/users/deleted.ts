@@ -1,6 +1,13 @@
 import { type CodedProblem, codedProblem, type EtcdSpec, keyName } from "../../config";
-import { quote } from "../../manifests";
-import { CALL_DEADLINE_MS, type Cluster, hasKubernetes, type KubeCluster, type Observation, refuse } from "../cluster";
+import {
+  addUserCommand,
+  CALL_DEADLINE_MS,
+  type Cluster,
+  hasKubernetes,
+  type KubeCluster,
+  type Observation,
+  refuse,
+} from "../cluster";
 import { type AccountChange, type Accounts, tolerate } from "../ports";
 import { changeLedger, readLedger } from "../requests";
 
@@ -58,7 +65,7 @@ export async function assertNoneComesBack(observation: Observation): Promise<voi
 
 function comesBack({ auth }: EtcdSpec, name: string, isUnfinished: boolean): CodedProblem {
   const hasPassword = auth!.users!.some((user) => user.name === name && user.secretName);
-  const command = `\`etcdctl user add ${quote(name)}${hasPassword ? "" : " --no-password"}\``;
+  const command = addUserCommand(name, hasPassword);
   const watches = isUnfinished ? ". Its open watches last until an update has restarted the members" : "";
   return codedProblem(
     "ETCD_AUTH_FAILED",

@@ -8,7 +8,8 @@ import type { EtcdProcess } from "./world/raft";
 
 const ORDERS = { name: "orders", permissions: [{ prefix: "/orders/" }] };
 const SHOP = { ...ORDERS, name: "shop" };
-const DELETED = /auth\.users\[orders\]\.name = "orders": an update has deleted this user.*`etcdctl user add orders --no-password`/s;
+const DELETED =
+  /auth\.users\[orders\]\.name = "orders": an update has deleted this user.*`etcdctl user add orders --no-password`/s;
 
 const configOf = (users: object[], tls: object = {}): object => ({
   tls: { ...CA_A, clients: [{ name: "orders" }], ...tls },
@@ -40,7 +41,8 @@ class Copy {
 
   get isAdmitted(): boolean {
     const { known, passwords } = this.scenario.world.accounts;
-    const reads = (role: string): boolean => role === "root" || known.roles[role]!.some(({ access }) => access !== "write");
+    const reads = (role: string): boolean =>
+      role === "root" || known.roles[role]!.some(({ access }) => access !== "write");
     return passwords[this.user] === this.password && (known.users[this.user] ?? []).some(reads);
   }
 
@@ -69,45 +71,66 @@ describe.each([
   test.each([
     { change: "a removed user", config: configOf([]), restarts: 3 },
     { change: "a narrowed permission", config: configOf([{ ...ORDERS, permissions: [] }]), restarts: 3 },
-    { change: "a renamed user", config: configOf([SHOP], { clients: [{ name: "orders", commonName: "shop" }] }), restarts: 3 },
+    {
+      change: "a renamed user",
+      config: configOf([SHOP], { clients: [{ name: "orders", commonName: "shop" }] }),
+      restarts: 3,
+    },
     { change: "a removed user and a new CA", config: configOf([], { ...CA_B, clients: [] }), restarts: 6 },
-  ])("$change: access ends before the first restart, and so do the watches after the last", async ({ config, restarts }) => {
-    const { driver, copy, before } = await begin();
-    const { revision } = driver.world.workload.observed;
-    const { plan, errors } = await driver.job(config);
-    expect([errors, copy.isAdmitted, copy.lostAfter, copy.watches]).toEqual([[], false, 0, 0]);
-    expect(plan.join("\n")).toMatch(new RegExp(`users: .*orders.*end the open watches.*costs: ${restarts} member`, "s"));
-    expect(driver.scenario.invariants.evictions.length - before).toBe(restarts);
-    expect(driver.world.workload.observed.revision === revision).toBe(restarts === 3);
-    expect((await driver.job(config, { isPreview: true })).hasChanges).toBe(false);
-    driver.scenario.verify();
-  });
+  ])(
+    "$change: access ends before the first restart, and so do the watches after the last",
+    async ({ config, restarts }) => {
+      const { driver, copy, before } = await begin();
+      const { revision } = driver.world.workload.observed;
+      const { plan, errors } = await driver.job(config);
+      expect([errors, copy.isAdmitted, copy.lostAfter, copy.watches]).toEqual([[], false, 0, 0]);
+      expect(plan.join("\n")).toMatch(
+        new RegExp(`users: .*orders.*end the open watches.*costs: ${restarts} member`, "s"),
+      );
+      expect(driver.scenario.invariants.evictions.length - before).toBe(restarts);
+      expect(driver.world.workload.observed.revision === revision).toBe(restarts === 3);
+      expect((await driver.job(config, { isPreview: true })).hasChanges).toBe(false);
+      driver.scenario.verify();
+    },
+  );
 
   test("an older config does not bring a deleted user back, but an administrator can", async () => {
     const { driver, copy } = await begin();
     await driver.job(configOf([]));
     const stale = await driver.job(configOf([ORDERS]));
-    expect([stale.exit, stale.errors.join(), copy.isAdmitted]).toEqual(["ETCD_AUTH_FAILED", expect.stringMatching(DELETED), false]);
+    expect([stale.exit, stale.errors.join(), copy.isAdmitted]).toEqual([
+      "ETCD_AUTH_FAILED",
+      expect.stringMatching(DELETED),
+      false,
+    ]);
     driver.world.accounts.change({ kind: "add-user", user: "orders" });
     expect([(await driver.job(configOf([ORDERS]))).errors, copy.isAdmitted]).toEqual([[], true]);
     expect(driver.world.configMaps.get("db-ledger").data["ledger.json"]).not.toContain("orders");
   });
 
   test("killed at every step, then reverted and repeated: no watch is left", async () => {
-    const changes = await killEverywhere(async (kill) => {
-      const { driver, copy } = await begin();
-      driver.scenario.disturb([kill]);
-      const isKilled = (await driver.job(configOf([]))).exit !== 0;
-      driver.scenario.disturb([]);
-      driver.world.timeline.advance(60_000);
-      const isOut = !copy.isAdmitted;
-      const reverted = await driver.job(configOf([ORDERS]));
-      expect([kill, reverted.exit, copy.isAdmitted]).toEqual([kill, isOut ? "ETCD_AUTH_FAILED" : 0, !isOut]);
-      if (copy.watches > 0) expect(reverted.errors.join()).toContain("Its open watches last until an update");
-      expect([kill, (await driver.job(configOf([]))).errors, copy.isAdmitted, copy.watches]).toEqual([kill, [], false, 0]);
-      driver.scenario.verify();
-      return { failures: isKilled ? ["killed"] : [] };
-    }, stride * Math.ceil(QUICK_STRIDE / 4));
+    const changes = await killEverywhere(
+      async (kill) => {
+        const { driver, copy } = await begin();
+        driver.scenario.disturb([kill]);
+        const isKilled = (await driver.job(configOf([]))).exit !== 0;
+        driver.scenario.disturb([]);
+        driver.world.timeline.advance(60_000);
+        const isOut = !copy.isAdmitted;
+        const reverted = await driver.job(configOf([ORDERS]));
+        expect([kill, reverted.exit, copy.isAdmitted]).toEqual([kill, isOut ? "ETCD_AUTH_FAILED" : 0, !isOut]);
+        if (copy.watches > 0) expect(reverted.errors.join()).toContain("Its open watches last until an update");
+        expect([kill, (await driver.job(configOf([]))).errors, copy.isAdmitted, copy.watches]).toEqual([
+          kill,
+          [],
+          false,
+          0,
+        ]);
+        driver.scenario.verify();
+        return { failures: isKilled ? ["killed"] : [] };
+      },
+      stride * Math.ceil(QUICK_STRIDE / 4),
+    );
     expect(changes).toBeGreaterThan(6);
   }, 300_000);
 });
@@ -131,11 +154,19 @@ test.each(["app", "job", "root"])("the old password of %s loses its watches", as
 test("a user with a password goes before the snapshot, also without TLS", async () => {
   const story = new PasswordStory();
   const specOf = (users: object[], more = {}) =>
-    plainSpec(3, { backup: { schedule: "0 * * * *", before: true }, auth: { secretName: "etcd-root", enabled: true, users }, ...more });
+    plainSpec(3, {
+      backup: { schedule: "0 * * * *", before: true },
+      auth: { secretName: "etcd-root", enabled: true, users },
+      ...more,
+    });
   await story.once(specOf([APP]));
   const copy = new Copy(story, "app");
   const { recorded } = await story.once(specOf([], { version: "3.7.6" }));
-  expect([recorded[0], recorded[2], copy.watches]).toEqual(["users: delete the user app", expect.stringContaining("snapshot"), 0]);
+  expect([recorded[0], recorded[2], copy.watches]).toEqual([
+    "users: delete the user app",
+    expect.stringContaining("snapshot"),
+    0,
+  ]);
 });
 
 test("a renamed user goes right after its application has restarted, and one rolling restart follows", async () => {

@@ -60,7 +60,13 @@ test.each([
   // Once for the password, so that it works during the rolling restart, and once for its token.
   { name: "a new password", password: "app", cause: "restarting members", restarts: 2 },
   { name: "a new password and a restart", password: "app", change: RESTART, cause: "restarting members", restarts: 2 },
-  { name: "a new password and a rotation", password: "app", change: ROTATION, cause: "restarting members", restarts: 2 },
+  {
+    name: "a new password and a rotation",
+    password: "app",
+    change: ROTATION,
+    cause: "restarting members",
+    restarts: 2,
+  },
   { name: "the password of another user", password: "job", cause: "restarting members" },
   { name: "a deleted user", change: { auth: { users: [APP, WEB] } }, cause: "restarting members", who: "user app" },
   { name: "JWT: a new password", base: WITH_JWT, password: "app" },

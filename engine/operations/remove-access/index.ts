@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { describeProblem, type EtcdSpec, maintainsUsers } from "../../../config";
-import type { KubeAction, Planned, Planning, Running, Update } from "../../action";
-import { type Application, restartToSignIn } from "../../applications";
-import { CALL_DEADLINE_MS, FatalError, type KubeObservation, ROOT, refuse } from "../../cluster";
+import { type KubeAction, type Planned, type Planning, type Running, restartingAll, type Update } from "../../action";
+import { CALL_DEADLINE_MS, FatalError, type KubeObservation, refuse } from "../../cluster";
 import { type AccountChange, type Accounts, type KubePorts, tolerate } from "../../ports";
 import {
   accountStep,
@@ -11,9 +10,10 @@ import {
   findRemovals,
   type Moment,
   outlivedByWatches,
-  readRestartable,
+  readersOf,
   readsLess,
   rememberDeleted,
+  restartForPassword,
   signInStep,
   stepsAfter,
   stillUsedProblems,
@@ -45,7 +45,7 @@ export const removeAccess: KubeAction<Removal> = {
     const steps = stepsAfter(earlier, found.changes);
     const changes = found.changes.filter((each) => steps.some((step) => isDeepStrictEqual(step, accountStep(each))));
     refuse(await stillUsedProblems(planning.cluster, removal.previous ?? planning.previous, deletedBy(changes), true));
-    const restarts = (await readersOf(observation, changes)).map(({ ref }) => signInStep(ref));
+    const restarts = (await readersOf(planning.cluster, changes)).map(({ ref }) => signInStep(ref));
     const ends = outlivedByWatches(found.live, changes);
     return { steps: [...steps, ...restarts], ...(ends && (await restartingAll(planning))) };
   },
@@ -57,8 +57,8 @@ export const removeAccess: KubeAction<Removal> = {
     const { cluster, journal } = running;
     const done: AccountChange[] = [];
     await cluster.retry("the users to be changed", () => removeOnce(running, observation, removal, done));
-    for (const application of await cluster.retry("the applications", () => readersOf(observation, done))) {
-      await restartToSignIn(cluster, application, `password ${new Date(cluster.ports.clock.now()).toISOString()}`);
+    for (const application of await cluster.retry("the applications", () => readersOf(cluster, done))) {
+      await restartForPassword(cluster, application);
       journal.note(signInStep(application.ref), "UpdateDatabase");
       running.forget();
     }
@@ -117,23 +117,6 @@ async function planFromConfig(planning: Planning<KubePorts>, { moment }: Removal
   const { previous, request } = planning;
   const isDue = moment === "after moves" && request.spec.auth?.enabled !== false && readsLess(previous, request.spec);
   return isDue && !(await planning.look()).hasOtherData ? restartingAll(planning) : {};
-}
-
-/** The state in which every current pod must restart. */
-export async function restartingAll(planning: Planning<KubePorts>): Promise<Planned<void>> {
-  const { observation } = await planning.look();
-  return { after: { observation: { ...observation, mustRestart: observation.pods.map(({ uid }) => uid) } } };
-}
-
-/** The declared workloads whose pods cannot sign in after these changes, until they read their Secret again. */
-async function readersOf({ cluster }: KubeObservation, changes: AccountChange[]): Promise<Application[]> {
-  const { secretName: own, users = [] } = cluster.spec.auth!;
-  const secrets = changes.flatMap((change) => {
-    if (change.kind !== "set-password") return [];
-    return change.user === ROOT ? own : users.find(({ name }) => name === change.user)!.secretName!;
-  });
-  if (secrets.length === 0) return [];
-  return (await readRestartable(cluster)).filter((each) => each.secrets.some((name) => secrets.includes(name)));
 }
 
 function deletedBy(changes: AccountChange[]): string[] {

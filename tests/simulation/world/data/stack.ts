@@ -26,9 +26,23 @@ export interface Config {
 export const NO_REQUEST = { restore: undefined, discard: undefined, recover: undefined, replace: undefined };
 
 /** Throws if the config is invalid. */
-export function specOf({ replicas, tls, restore, discard, from, recover, replace, defragment, ...rest }: Config): EtcdSpec {
+export function specOf({
+  replicas,
+  tls,
+  restore,
+  discard,
+  from,
+  recover,
+  replace,
+  defragment,
+  ...rest
+}: Config): EtcdSpec {
   const config = {
-    backup: { schedule: "0 * * * *", retention: { count: 2 }, restore: restore && { snapshot: restore, discard, from } },
+    backup: {
+      schedule: "0 * * * *",
+      retention: { count: 2 },
+      restore: restore && { snapshot: restore, discard, from },
+    },
     rollout: { stepTimeout: "60s", recover, replace },
     maintenance: defragment && { defragment },
     ...rest,

@@ -2,10 +2,9 @@ import { certificateOf, type EtcdSpec, ownCertificates, roleOf, type UserSpec } 
 import { declaredWorkloads, readVisibleClients } from "../applications";
 import { hasOtherPassword, type KubeObservation, Refusal, ROOT, readUser } from "../cluster";
 import type { AccountChange, Accounts, EtcdUser } from "../ports";
-import { goneUsers, permissionsOf } from "./accounts";
+import { goneUsers, permissionsOf, readAccount } from "./accounts";
 import { lostRights } from "./losses";
 import { userNamesOf } from "./names";
-import { unlessMissing } from "./needed";
 import { checkPassword } from "./password-check";
 import { dropSteps, permissionSteps } from "./steps";
 
@@ -77,14 +76,19 @@ async function changedPasswords(
   moment: Moment,
 ): Promise<AccountChange[]> {
   const { cluster, pods } = observation;
-  const { auth } = cluster.spec;
+  const { auth, namespace } = cluster.spec;
   const changed: { user: string; password: string; waitsFor: string | undefined }[] = [];
   // Without root's old password, no snapshot can be taken until the new one is set.
   if (await hasOtherPassword(cluster, pods))
     changed.push({ user: ROOT, password: own.password, waitsFor: own.formerPassword && auth!.secretName });
   // One at a time, because each check costs the member a bcrypt computation.
   for (const user of (auth!.users ?? []).filter(({ name, secretName }) => secretName && live.users[name])) {
-    const [{ name, password } = { name: user.name }] = await unlessMissing(cluster, user).catch(leftToAuthentication);
+    const { name } = user;
+    const { password } = await readAccount(cluster.ports, namespace, user).catch((error: Error) => {
+      // The Authentication resource reports a Secret that cannot be used.
+      if (!(error instanceof Refusal)) throw error;
+      return { password: undefined };
+    });
     if (password !== undefined && (await checkPassword(observation, { name, password })) === "other")
       changed.push({ user: name, password, waitsFor: user.secretName });
   }
@@ -92,10 +96,4 @@ async function changedPasswords(
   return changed
     .filter(({ waitsFor = "" }) => !clients.some(({ secrets }) => secrets.includes(waitsFor)))
     .map(({ user, password }) => ({ kind: "set-password", user, password }));
-}
-
-/** The Authentication resource reports a Secret that cannot be used. */
-function leftToAuthentication(error: Error): never[] {
-  if (error instanceof Refusal) return [];
-  throw error;
 }

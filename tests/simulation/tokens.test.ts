@@ -17,7 +17,7 @@ const aboutTokens = ({ warnings }) => warnings.filter((line) => line.includes("c
 const previewOf = (story, spec) => story.faults.run((ports) => preview(ports, spec, story.state));
 
 /** Returns a function that lists the pods of app that are older than some member's process, or than a change of the users. */
-function watchTokens(story) {
+function watchTokens(story, survivesRestarts = false) {
   const { world } = story;
   let changedAt = 0;
   const change = world.accounts.change.bind(world.accounts);
@@ -26,7 +26,8 @@ function watchTokens(story) {
     change(step);
   };
   return () => {
-    const last = Math.max(changedAt, ...world.raft.members.map(({ process }) => process.servingFrom));
+    const starts = survivesRestarts ? [] : world.raft.members.map(({ process }) => process.servingFrom);
+    const last = Math.max(changedAt, ...starts);
     return story
       .application("app")
       .pods.filter(({ process }) => !(process?.startedAt > last))
@@ -85,7 +86,7 @@ test.each([
 ])("$name: one warning, and the workload restarts afterwards", async (row) => {
   const { base, change, password, cause = "any user or role", who = ALL, restarts = 1 } = row;
   const story = await PasswordStory.begin(base);
-  const stalePods = watchTokens(story);
+  const stalePods = watchTokens(story, base === WITH_JWT && !change);
   story.world.surroundings.set("StorageClass/fast", { kind: "StorageClass", metadata: { name: "fast" } });
   if (password) story.putPassword(password, "second");
   const result = await update(story, change);

@@ -1,5 +1,7 @@
 import type { EtcdSpec } from "../../../../../config";
 import { EngineKilled, plainSpec, Scenario, tlsSpec } from "../../../../simulation/world";
+import { CA_A, CA_B } from "../../../../simulation/world/client-story";
+import { PasswordStory } from "../../../../simulation/world/password-story";
 
 const STEP = "take a snapshot before the first restart";
 
@@ -31,32 +33,20 @@ test.each<[string, EtcdSpec, EtcdSpec, string]>([
   scenario.verify();
 });
 
-test("signs in with the previous password of root as long as etcd has that one", async () => {
-  const base64 = (text: string) => Buffer.from(text).toString("base64");
-  const auth = { secretName: "etcd-root", enabled: true };
-  const scenario = await Scenario.settled(tlsSpec(3));
-  const passwordIs = (password: string, formerPassword = "") => {
-    const data = { username: "root", password, formerPassword };
-    const encoded = Object.entries(data).map(([key, value]) => [key, base64(value)]);
-    const metadata = { name: auth.secretName, namespace: "data", resourceVersion: password };
-    const type = "kubernetes.io/basic-auth";
-    const secret = { apiVersion: "v1", kind: "Secret", metadata, type, data: Object.fromEntries(encoded) };
-    scenario.world.secrets.set(auth.secretName, secret);
-  };
-  passwordIs("first");
-  const issuedBy = (name: string) => tlsSpec(3, { ...saved, auth, tls: { issuerRef: { name, kind: "Issuer" } } });
-  await scenario.once(issuedBy("ca-a"));
-  for (const [former, issuer] of [
-    ["first", "ca-b"],
-    ["", "ca-a"],
+test("signs in with the previous password of root as long as an application needs that one", async () => {
+  const story = await PasswordStory.begin({ ...saved, replicas: 1 });
+  story.mount("web", "etcd-root");
+  for (const [formerPassword, tls] of [
+    ["first", CA_B],
+    ["", CA_A],
   ] as const) {
-    passwordIs("second", former);
-    await scenario.once(issuedBy(issuer));
+    story.putPassword("root", "second", { formerPassword });
+    await story.once(story.spec({ tls }));
     // biome-ignore lint/suspicious/noExplicitAny: the tests read rendered JSON
-    const [, { env }] = (scenario.world.jobs.before!.spec as any).template.spec.initContainers;
-    expect(env.at(-1).valueFrom.secretKeyRef.key).toBe(former ? "formerPassword" : "password");
+    const [, { env }] = (story.world.jobs.before!.spec as any).template.spec.initContainers;
+    expect(env.at(-1).valueFrom.secretKeyRef.key).toBe(formerPassword ? "formerPassword" : "password");
   }
-  scenario.verify();
+  story.verify();
 });
 
 test("other restarts need no snapshot, nor does a config that does not ask for it", async () => {

@@ -58,7 +58,11 @@ export function stepLines(steps: PlanStep[]): string[] {
     const group = all[index];
     if (!group) return displayText(step);
     if (step !== group[0]) return [];
-    const achieved = all.slice(0, index).flatMap(purposesOf);
+    // Access that is removed between two rolling restarts leaves new watches to end.
+    const achieved = all
+      .slice(0, index)
+      .flatMap(purposesOf)
+      .filter(({ kind }) => kind !== "end-watches");
     const purposes = purposesOf(group).filter((purpose) => !achieved.some((each) => isDeepStrictEqual(each, purpose)));
     const title = purposes.map(purposeText).join("; ") || "members get the remaining settings of the config";
     return [`Rolling restart ${index + 1} of ${all.length}: ${title}`, ...orderLines(group).map((line) => `  ${line}`)];

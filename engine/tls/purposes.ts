@@ -31,7 +31,7 @@ export function withPurposes({ rollingRestarts }: Plan, given: RestartContext): 
       ...trustPurposes(planned.rolling, given),
       ...configPurposes(planned.rolling, given),
       ...foreignPurposes(given),
-      ...(pods.some(({ uid }) => mustRestart.includes(uid)) ? [{ kind: "end-watches" } as const] : []),
+      ...(index === 0 && pods.some(({ uid }) => mustRestart.includes(uid)) ? [{ kind: "end-watches" } as const] : []),
     ];
     const purposes = found.length > 0 ? found : [leftOver(planned, given)];
     return planned.steps.map((step) => (step.kind === "restart" ? { ...step, purposes } : step));

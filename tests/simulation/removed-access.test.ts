@@ -204,3 +204,12 @@ test("the restart survives a revert that gives the permission back", async () =>
   const steps = await update(story, { auth: { users: USERS } });
   expect([steps.filter((step) => step.includes("restart db")).length, copy.watches]).toEqual([2, 0]);
 });
+
+test("in a CA rotation, each rolling restart says that it ends the watches of what was removed before it", async () => {
+  const story = await PasswordStory.begin({ replicas: 1 });
+  story.putPassword("app", "second");
+  const { planned, recorded, preview } = await story.once(story.spec({ tls: CA_B, auth: { users: [APP, WEB] } }));
+  expect(recorded).toEqual(planned);
+  const titles = preview.notes.filter((line) => line.includes("Rolling restart"));
+  expect(titles).toEqual([1, 2].map((number) => expect.stringMatching(`${number} of 2: .*end the open watches`)));
+});

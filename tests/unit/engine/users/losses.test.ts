@@ -16,6 +16,7 @@ test.each([
   ["a prefix instead of every key", [under("")], [under("/")], ["read", "write"]],
   ["a key instead of a prefix", [under("/a")], [only("/a")], ["read", "write"]],
   ["the prefix before a key", [only("b")], [under("a")], ["read", "write"]],
+  ["a later prefix", [under("/a/")], [under("/b/")], ["read", "write"]],
   ["only writing", [under("/a/")], [under("/a/", "write")], ["read"]],
 ])("what is lost with %s", (_, before, after, lost) => {
   expect(lostRights(before, after)).toEqual(lost);

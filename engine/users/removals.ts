@@ -1,5 +1,5 @@
 import { certificateOf, type EtcdSpec, ownCertificates, roleOf, type UserSpec } from "../../config";
-import { declaredWorkloads, readVisibleClients } from "../applications";
+import { declaredWorkloads, readApplications, readVisibleClients } from "../applications";
 import { hasOtherPassword, type KubeObservation, Refusal, ROOT, readUser } from "../cluster";
 import type { AccountChange, Accounts, EtcdUser } from "../ports";
 import { goneUsers, permissionsOf, readAccount } from "./accounts";
@@ -19,7 +19,11 @@ export async function findRemovals(
 ): Promise<AccountChange[]> {
   const { spec, ports } = observation.cluster;
   const own = await readUser(ports, spec.namespace, spec.auth!);
-  const isDue = (name: string): boolean => moment !== "first" || !previous || !isMoving(name, previous, spec);
+  // Only a running workload that reads one of the new config's certificates can move during the update.
+  const movable = (moment === "first" ? await readApplications(observation.cluster) : [])
+    .filter(({ pods, leaves }) => pods.length > 0 && leaves.length > 0)
+    .map(({ ref }) => ref);
+  const isDue = (name: string): boolean => moment !== "first" || !previous || !isMoving(name, previous, spec, movable);
   const narrowed = (spec.auth?.users ?? []).filter(
     (user) => isDue(user.name) && lostRights(live.roles[user.name] ?? [], permissionsOf(user)).length > 0,
   );
@@ -42,14 +46,13 @@ export function readsLess(previous: EtcdSpec | undefined, spec: EtcdSpec): boole
 }
 
 /** Whether an application that stays goes from this user to another, or from some of its keys to others. */
-function isMoving(name: string, previous: EtcdSpec, spec: EtcdSpec): boolean {
+function isMoving(name: string, previous: EtcdSpec, spec: EtcdSpec, movable: string[]): boolean {
   const [before, after] = [userIn(previous, name), userIn(spec, name)];
-  const declared = declaredWorkloads(spec).map(({ ref }) => ref);
   const aliases = ownCertificates(previous.tls)
     .filter(({ alias, commonName }) => roleOf(alias) === "client" && userNamesOf(previous, commonName).includes(name))
     .map(({ alias }) => alias);
   const workloads = declaredWorkloads(previous).filter(
-    ({ alias, ref }) => aliases.includes(alias) && declared.includes(ref),
+    ({ alias, ref }) => aliases.includes(alias) && movable.includes(ref),
   );
   if (after)
     return workloads.length > 0 && (!before || lostRights(permissionsOf(after), permissionsOf(before)).length > 0);

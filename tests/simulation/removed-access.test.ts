@@ -183,6 +183,13 @@ test("a renamed user goes right after its application has restarted, and one rol
   ]);
 });
 
+test("a user whose entry is gone does not wait for a workload that has yet to get the new entry's Secret", async () => {
+  const story = await PasswordStory.begin({ replicas: 1 });
+  const clients = [{ name: "app" }, { name: "shop", restart: ["deployment/web"] }];
+  const { planned } = await story.once(story.spec({ tls: { clients }, auth: { users: [APP, JOB, SHOP] } }));
+  expect(planned[0]).toBe("users: delete the user web");
+});
+
 test.each([
   ["writing", [{ prefix: "/app/", access: "read" }]],
   ["nothing", [{ prefix: "/" }]],

@@ -1,4 +1,6 @@
+import * as pulumi from "@pulumi/pulumi";
 import { watchNamespaces } from "./options/declared-namespaces";
+import { refuseOldSdks } from "./options/old-sdk";
 
 export type * from "./arguments/args";
 export type * from "./arguments/hosts-args";
@@ -13,4 +15,6 @@ export { hostSans } from "./hosts/host-sans";
 export { EtcdIssuer } from "./issuer/etcd-issuer";
 export type * from "./state/outputs";
 
+// An inline program loads the package before its run, so each component checks as well.
+if (pulumi.runtime.getStackResource()) refuseOldSdks();
 watchNamespaces();

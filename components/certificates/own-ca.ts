@@ -13,7 +13,6 @@ import {
   wrapWarning,
 } from "../../config";
 import { isDeferred, mapInput } from "../arguments/inputs";
-import { warnIfLogged } from "../resources/logged-secrets";
 import { ownChild } from "../resources/own-child";
 import { caTrigger, replacedWith, type Trigger } from "./key-trigger";
 import { withLastSettings } from "./last-settings";
@@ -52,7 +51,6 @@ export class OwnCa {
     opts: pulumi.CustomResourceOptions,
     leaf: (alias: LeafAlias) => pulumi.Input<LeafSpec>,
   ) {
-    warnIfLogged("private keys");
     this.#opts = ownChild(opts);
     const title = `${name}-ca-${ca.generation}`;
     this.#key = new tls.PrivateKey(title, keyArgs(ca.privateKey), this.#opts);

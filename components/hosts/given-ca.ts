@@ -4,7 +4,6 @@ import { type LeafAlias, type LeafSpec, orFault, PemError, readLeaf, type TlsSpe
 import { isDeferred } from "../arguments/inputs";
 import { readingArgsOf, runError } from "../arguments/run-error";
 import { type OwnLeaf, signLeaves } from "../certificates/own-ca";
-import { warnIfLogged } from "../resources/logged-secrets";
 import { ownChild } from "../resources/own-child";
 
 interface GivenCa {
@@ -28,7 +27,6 @@ export function signWithGivenCa(
   opts: pulumi.CustomResourceOptions,
   leaf: (alias: LeafAlias) => pulumi.Input<LeafSpec>,
 ): OwnLeaf[] {
-  warnIfLogged("private keys");
   const find = ([cas, key]: (string | undefined)[]): Found => readingArgsOf(name, () => findCa(cas, key));
   const isLate = isDeferred(ca) || isDeferred(caKey);
   const found = pulumi.output(isLate ? pulumi.all([ca, caKey]).apply(find) : find([ca, caKey] as string[]));

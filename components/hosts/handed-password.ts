@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { mapInput } from "../arguments/inputs";
 import { readingArgsOf, runError } from "../arguments/run-error";
-import { warnIfLogged } from "../resources/logged-secrets";
 
 /** Returns the `rootPassword` argument as a Pulumi secret. Throws `RunError` as soon as it is known to be invalid. */
 export function handedPassword(
@@ -9,7 +8,6 @@ export function handedPassword(
   password: pulumi.Input<string> | undefined,
 ): pulumi.Output<string> | undefined {
   if (password == null) return undefined;
-  warnIfLogged("a password");
   const check = (text: string): string => {
     // An Output of an optional config key may have no value.
     if (text === undefined || (typeof text === "string" && /^[^\0\r\n]+$/.test(text))) return text;

@@ -11,7 +11,6 @@ import {
 } from "../../config";
 import { isDeferred, mapInput } from "../arguments/inputs";
 import { readingArgsOf, runError } from "../arguments/run-error";
-import { warnIfLogged } from "../resources/logged-secrets";
 
 type HandedFiles = Record<keyof LeafFiles, pulumi.Input<string>>;
 
@@ -38,7 +37,6 @@ export function handedLeaves(
 }
 
 function handedLeaf(component: string, alias: string, files: HandedFiles): pulumi.Input<PemLeaf> {
-  warnIfLogged("private keys");
   const read = ({ certificate = "", key = "" }: Partial<LeafFiles> = {}): PemLeaf => {
     const leaf = demand(component, `certificates.${alias}.`, () => readLeaf({ certificate, key }));
     return { certificate: spacedAs(certificate, leaf.certificate), key: spacedAs(key, leaf.key) };

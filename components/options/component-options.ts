@@ -2,6 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { describeProblem } from "../../config";
 import { readingArgsOf, runError } from "../arguments/run-error";
 import { internalsOf } from "./internals";
+import { refuseOldSdks } from "./old-sdk";
 import { optionErrors, optionWarnings } from "./option-rules";
 import { ProtectOption } from "./protect-option";
 import { withProvidersByPackage } from "./provider-keys";
@@ -11,12 +12,13 @@ import { warnOfOption } from "./warn";
 /**
  * The options with which a component of this package registers itself. See docs/reference/resource-options.md.
  *
- * @throws RunError for options that cannot work.
+ * @throws RunError for options that cannot work, or an SDK that logs secrets.
  */
 export function componentOptions(
   name: string,
   given: pulumi.ComponentResourceOptions = {},
 ): pulumi.ComponentResourceOptions {
+  refuseOldSdks();
   readingArgsOf(name, () => {
     const errors = optionErrors(given);
     if (errors.length > 0) throw runError(errors.map(describeProblem).join("\n"));

@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { EtcdSpec, LeafAlias } from "../../config";
 import { type DynamicOptions, EtcdDynamicResource } from "./dynamic-base";
-import { warnIfLogged } from "./logged-secrets";
 
 /** An application's certificate and key, as they are in its Secret after the update. Both are Pulumi secrets. */
 export class ClientFiles extends EtcdDynamicResource {
@@ -9,7 +8,6 @@ export class ClientFiles extends EtcdDynamicResource {
     // The provider's check fills these in. It cannot mark a value as secret, but Pulumi keeps a secret input secret.
     const empty = { certificate: pulumi.secret(""), key: pulumi.secret("") };
     super("clientFiles", "ClientFiles", name, { ...args, ...empty }, opts);
-    warnIfLogged("private keys");
   }
 
   get certificate(): pulumi.Output<string> {

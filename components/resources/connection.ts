@@ -4,7 +4,6 @@ import { runError } from "../arguments/run-error";
 import type { Connection, ProviderRef } from "../providers";
 import { settingText } from "../state/provider-settings";
 import { ifPresent, knownOf } from "./known";
-import { warnIfKubeconfigIsLogged } from "./logged-secrets";
 import { NAMESPACE } from "./namespace-origin";
 
 /** Arguments of a `@pulumi/kubernetes` provider. They exist as properties, although its class does not declare them. */
@@ -45,7 +44,6 @@ async function settingsOf(provider: pulumi.ProviderResource): Promise<Omit<Conne
   const texts = given.map(({ value }) => settingText(value) || undefined);
   const [kubeconfig, context, cluster, folder, clusterIdentifier, deleteUnreachable] = texts;
   if (folder) throw runError(`provider: must not have renderYamlToDirectory, ${RENDERS}`);
-  warnIfKubeconfigIsLogged(kubeconfig);
   const guessed = given.slice(0, 3).some(({ known }) => !known) || undefined;
   return { kubeconfig, context, cluster, clusterIdentifier, deleteUnreachable, guessed };
 }

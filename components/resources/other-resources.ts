@@ -46,12 +46,3 @@ function createsNoObjects(): boolean {
 function isUnrelated({ __pulumiType: type = "", __childResources: children = new Set() }: Internals): boolean {
   return UNRELATED.test(type) && (type.startsWith("etcd:") || [...children].every(isUnrelated));
 }
-
-/** Whether the program has declared a resource of such a type so far. */
-export function declaresResource(
-  type: RegExp,
-  within = (pulumi.runtime.getStackResource() ?? {}) as Internals,
-): boolean {
-  const children = [...(within.__childResources ?? [])];
-  return children.some((child) => type.test(child.__pulumiType ?? "") || declaresResource(type, child));
-}

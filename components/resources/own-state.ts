@@ -3,7 +3,6 @@ import { keyName, withCode, wrapWarning } from "../../config";
 import { runError } from "../arguments/run-error";
 import { fromWire } from "../state/wire";
 import { ifPresent } from "./known";
-import { warnIfStateIsLogged } from "./logged-secrets";
 import { stackName } from "./rollout-outputs";
 
 type Fields = Record<string, unknown>;
@@ -66,13 +65,8 @@ const states = new WeakMap<object, Promise<State | undefined>>();
 
 function stateOfRun(): Promise<State | undefined> {
   const run = pulumi.runtime.getStackResource();
-  const state = (run && states.get(run)) ?? loadState().then(withWarning);
+  const state = (run && states.get(run)) ?? loadState();
   if (run) states.set(run, state);
-  return state;
-}
-
-function withWarning(state: State | undefined): State | undefined {
-  if (state) warnIfStateIsLogged(Object.values(state));
   return state;
 }
 

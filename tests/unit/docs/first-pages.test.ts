@@ -1,6 +1,6 @@
 import { globSync } from "node:fs";
 import { posix } from "node:path";
-import { FIXED_SDK } from "../../../components/resources/logging-sdks";
+import { FIXED_SDK } from "../../../components/options/logging-sdks";
 import { ROOT, read } from "./pages";
 
 /** A new user reads these to get to production. If they grow, move a topic to a page for look-up. */

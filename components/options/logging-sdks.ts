@@ -9,16 +9,16 @@ export interface SdkCopy {
   version: string;
 }
 
-const IN_SDK = /^.*[\\/]@pulumi[\\/]pulumi(?=[\\/])/;
+/** A file that every copy loads. A copy's folder can have any name, behind a symlink or an alias of npm. */
+const IN_SDK = /[\\/]runtime[\\/]resource\.js$/;
 
 /**
  * The copies of the SDK in this process that log secrets. Each package registers its resources through the copy that it resolves,
  * and a secret can be passed to a resource of any package, so every loaded copy counts.
  */
 export function loggingSdks(files: string[] = Object.keys(require.cache ?? {})): SdkCopy[] {
-  // A symlink may point to a directory with a different name.
   const own = dirname(require.resolve("@pulumi/pulumi"));
-  const folders = new Set([own, ...files.flatMap((file) => IN_SDK.exec(file)?.[0] ?? [])]);
+  const folders = new Set([own, ...files.filter((file) => IN_SDK.test(file)).map((file) => join(file, "../.."))]);
   return [...folders].flatMap((folder) => copyIn(folder) ?? []).filter(({ version }) => logsSecrets(version));
 }
 

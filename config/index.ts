@@ -79,8 +79,10 @@ export {
 } from "./problems";
 export { type QualifiedUser, qualifiedUsers } from "./qualified-users";
 export {
+  earlyExposureProblem,
   electionTimes,
   hasFlag,
+  insecurity,
   isEtcdFlag,
   isServed,
   maintainsUsers,

@@ -46,7 +46,7 @@ export class EtcdCluster extends Construct {
    * instead.
    */
   readonly trustBundleName: string | undefined;
-  /** Warnings about valid but risky settings, known bugs in the etcd release, and props not yet in the lock file. */
+  /** Warnings about valid but risky settings, known bugs in the etcd release, and props not yet in the lock file. The construct also prints them. */
   readonly warnings: ClusterWarning[];
 
   /** @throws ConfigError listing every invalid key, or another error if the lock file is missing or damaged. */
@@ -54,7 +54,7 @@ export class EtcdCluster extends Construct {
     super(scope, id);
     const { objects, missing, outputs, warnings } = withTerms(CDK8S_TERMS, () => {
       const rendered = renderProps(props ?? {}, Chart.of(this).namespace);
-      for (const notice of rendered.notices) console.warn(`${this.node.path}: ${describeProblem(notice)}`);
+      for (const warning of rendered.toPrint) console.warn(`${this.node.path}: ${describeProblem(warning)}`);
       return rendered;
     });
     this.objects = forFolder(objects, App.of(this).outdir).map(

@@ -1,6 +1,6 @@
 import { appendFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { bugWarning, ConfigError, orFault, PemError, problem, readCas } from "../config";
+import { bugWarning, ConfigError, type ConfigProblem, orFault, PemError, problem, readCas } from "../config";
 import { type LockedRendering, renderLocked, SOURCES_FILE } from "./locked-cluster";
 
 /** The props that are not keys of the stack config. */
@@ -18,8 +18,13 @@ const LOCK_REQUIRED = problem(
   'For a new cluster, write `lock: "etcd.lock.json", new: true`. For a running one, write `lock: "etcd.lock.json"` without `new`, and run `npx pulumi-etcd-update --write-lock`: see docs/gitops.md#move-a-running-cluster-to-a-lock-file',
 );
 
-/** Renders the construct's props. The construct prints the notices, and exposes the warnings as a property. */
-export function renderProps(props: Props, chartNamespace: string | undefined): LockedRendering {
+interface RenderedProps extends LockedRendering {
+  /** Empty under `pulumi-etcd-update`, which prints the warnings itself. */
+  toPrint: ConfigProblem[];
+}
+
+/** Renders the construct's props. Its warnings include the notices. */
+export function renderProps(props: Props, chartNamespace: string | undefined): RenderedProps {
   const { ca, new: isNew = false, validate = true, lock, ...config } = props;
   // In JavaScript, the string "false" is truthy, and would let members without data form a new cluster.
   if (typeof isNew !== "boolean")
@@ -35,7 +40,9 @@ export function renderProps(props: Props, chartNamespace: string | undefined): L
   if (asked) appendFileSync(asked, `${JSON.stringify(source)}\n`);
   // If `pulumi-etcd-update` is only collecting the props, create no lock file and do not tell the user to run it.
   const rendered = withBugs(renderLocked(source, isNew && !asked));
-  return asked ? { ...rendered, notices: [] } : { ...rendered, warnings: [...rendered.warnings, ...rendered.notices] };
+  if (asked) return { ...rendered, toPrint: [] };
+  const warnings = [...rendered.warnings, ...rendered.notices];
+  return { ...rendered, warnings, toPrint: warnings };
 }
 
 function withBugs(rendered: LockedRendering): LockedRendering {

@@ -15,6 +15,7 @@ export {
   assertOwner,
   assertOwnNamespace,
   assertPermissions,
+  assertSecuredFirst,
   awaitOwnIssuer,
   awaitPrerequisites,
   checkPrerequisites,

@@ -43,7 +43,7 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   const { lock, output } = values;
   if (!lock) throw new UserError(lockRequired(stack));
   const source = stackSource(stack, { ...values, lock });
-  const { spec, objects, missing, notices } = withTerms(stackTerms(stack, lock), () =>
+  const { spec, objects, missing, warnings, notices } = withTerms(stackTerms(stack, lock), () =>
     renderLocked(source, values.new === true),
   );
   if (output === undefined) streams.out(toYaml(objects, missing));
@@ -52,7 +52,7 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   const lines = [
     ...leftovers.map((file) => `${file} is not part of the cluster. If it is from an earlier run, delete it.`),
     ...missing.map(describeMissing),
-    ...(bugs ? [`${describeProblem(bugs)}.`] : []),
+    ...[...warnings, ...(bugs ? [bugs] : [])].map((each) => `${describeProblem(each)}.`),
     // The notices are about the construct's props `lock` and `new`, which are options here.
     ...withTerms({ ...STACK_FILE_TERMS, keyPrefix: "--" }, () => notices.map((each) => `${describeProblem(each)}.`)),
   ];

@@ -593,6 +593,8 @@ export interface EgressArgs {
 export interface ServiceArgs {
   /** Type of the client Service. `ClusterIP` serves only clients in the Kubernetes cluster, while `NodePort` and `LoadBalancer` also serve external clients. With TLS, the names and addresses that external clients use must be in `tls.certificates[server].dnsNames` and `ipAddresses`. Default: `"ClusterIP"`. */
   type?: pulumi.Input<"ClusterIP" | "NodePort" | "LoadBalancer"> | undefined;
+  /** Allows a `NodePort` or `LoadBalancer` to serve plaintext, or clients with neither a certificate nor a password. Without it, these types require `tls` without `tls.client.alsoPlaintext`, and either client certificates or `auth.enabled`. Default: false. */
+  allowInsecure?: pulumi.Input<boolean> | undefined;
   /** Whether each member also gets its own Service (`<name>-0` and so on), for external clients that connect to every member. These Services have the same settings, except `nodePort`. Default: false. */
   perMember?: boolean | undefined;
   /** Whether the `endpoints` output lists only the Service, which always routes to a ready member. Otherwise it also lists the pods, and a request may stall on a restarting pod. Default: true. */

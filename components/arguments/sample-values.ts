@@ -37,6 +37,8 @@ const PAIRS: Pair[] = [
   [30001, 30002],
   [true, false],
   ["LoadBalancer", "NodePort"],
+  // The only valid type for a cluster that serves plaintext.
+  ["ClusterIP", "ClusterIP"],
   ["Cluster", "Local"],
   ["PreferDualStack", "RequireDualStack"],
   ["readwrite", "read"],

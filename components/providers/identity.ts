@@ -5,6 +5,7 @@ import {
   assertOwner,
   assertOwnNamespace,
   assertPermissions,
+  assertSecuredFirst,
   Cluster,
   claimCluster,
   clearLeftPlace,
@@ -131,6 +132,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     session.recorded = news.recorded;
     const adopts = step !== undefined;
     if (coming) await assertHistoryKept(new Cluster(ports, coming), olds.ownerId === undefined);
+    if (coming) await assertSecuredFirst(new Cluster(ports, coming));
     // This cannot be in `apply`: Pulumi also writes objects in updates where this resource has no diff.
     if (dryRun === false && news.coming) {
       await existing;

@@ -1,5 +1,5 @@
 import { type ConfigProblem, problem } from "../problems";
-import { allowedNameProblems, electionKey, electionTimes } from "../rules";
+import { allowedNameProblems, earlyExposureProblem, electionKey, electionTimes, insecurity } from "../rules";
 import { same } from "../same";
 import { certificateOf, certificateSource, leafPath, ownCertificates } from "../source";
 import { keyName, terms } from "../terms";
@@ -33,6 +33,7 @@ export function* refusals(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[])
   yield* versionProblems(old, next, changes);
   yield* mixedElectionTimes(old, next);
   yield* serviceProblems(old, next);
+  yield* earlyExposure(old, next);
   yield* memberVolumeProblems(old, next);
   yield* backupVolumeProblems(old, next);
   yield* migrationProblems(old, next);
@@ -118,6 +119,13 @@ function* serviceProblems({ service: old }: EtcdSpec, { service: next }: EtcdSpe
     const rule = "must begin with the same IP family as before, because Kubernetes cannot change it";
     yield problem("service.ipFamilies", next?.ipFamilies, rule, `Put ${first} first`);
   }
+}
+
+/** Services change before the members do, and stay changed if the update fails. */
+function* earlyExposure(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProblem> {
+  const type = next.service?.type;
+  // A config that stays insecure has `service.allowInsecure`.
+  if (type && type !== old.service?.type && insecurity(old) && !insecurity(next)) yield earlyExposureProblem(type);
 }
 
 /** While TLS stays on, an update can do one of three things: rotate, change certificates or CAs, or change the protocol. */

@@ -31,6 +31,11 @@ export const service = section({
     .describe(
       "Type of the client Service. `ClusterIP` serves only clients in the Kubernetes cluster, while `NodePort` and `LoadBalancer` also serve external clients. With TLS, the names and addresses that external clients use must be in `tls.certificates[server].dnsNames` and `ipAddresses`.",
     ),
+  allowInsecure: flag()
+    .optional()
+    .describe(
+      "Allows a `NodePort` or `LoadBalancer` to serve plaintext, or clients with neither a certificate nor a password. Without it, these types require `tls` without `tls.client.alsoPlaintext`, and either client certificates or `auth.enabled`. Default: false.",
+    ),
   perMember: flag()
     .optional()
     .describe(

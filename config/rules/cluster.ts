@@ -10,7 +10,7 @@ import { authProblems } from "./auth";
 import { backupProblems } from "./backup";
 import { dnsNameWarnings } from "./dns-names";
 import { flagProblems } from "./etcd-flags";
-import { serviceProblems } from "./exposure";
+import { insecureServiceProblems, serviceProblems } from "./exposure";
 import { goVariableProblems, goVariableWarnings } from "./go-variables";
 import { migrationProblems } from "./migration";
 import { monitoringProblems } from "./monitoring";
@@ -51,6 +51,7 @@ export function* clusterProblems(config: ClusterConfig, spec: EtcdSpec): Iterabl
   if (spec.pod) yield* podProblems(spec.pod, spec);
   yield* podSpecProblems(spec);
   if (spec.service) yield* serviceProblems(spec.service);
+  yield* insecureServiceProblems(config, spec);
   yield* repeated("extraEnv", "name", spec.extraEnv, "Remove one of the two");
   yield* monitoringProblems(spec);
   yield* authProblems(spec);

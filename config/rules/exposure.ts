@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type ClusterConfig, DEFAULT_SERVICE_TYPE } from "../input";
 import { type ConfigProblem, problem } from "../problems";
 import { keyName } from "../terms";
-import type { ServiceSpec } from "../types";
+import type { EtcdSpec, ServiceSpec } from "../types";
 
 /** Fields that the API server accepts only for some Service types. */
 const NEEDS_TYPE: [field: keyof ServiceSpec, types: NonNullable<ServiceSpec["type"]>[]][] = [
@@ -26,6 +26,34 @@ export function* serviceProblems(service: ServiceSpec): Iterable<ConfigProblem> 
   }
 }
 
+/** How the client port lacks protection, and what gives it that. */
+export function insecurity({ tls, auth }: EtcdSpec): { how: string; fix: string } | undefined {
+  if (!tls) return { how: "in plaintext", fix: `Add ${keyName("tls")}` };
+  if (tls.client.alsoPlaintext) return { how: "in plaintext", fix: `Remove ${keyName("tls.client.alsoPlaintext")}` };
+  if (tls.client.auth !== "none" || auth?.enabled) return undefined;
+  const fix = `Remove ${keyName("tls.client.auth")}, or set ${keyName("auth.enabled")} to true`;
+  return { how: "without a certificate or a password", fix };
+}
+
+/** The members' Services have the type of the client Service, so this covers `service.perMember`. */
+export function* insecureServiceProblems(config: ClusterConfig, spec: EtcdSpec): Iterable<ConfigProblem> {
+  const [type, found] = [spec.service?.type, insecurity(spec)];
+  if (!type || !found || config.service?.allowInsecure) return;
+  const rule = `would serve clients outside the Kubernetes cluster ${found.how}`;
+  const fix = `${found.fix}, or use the type ClusterIP. If you trust everyone on that network, set ${keyName("service.allowInsecure")} to true`;
+  yield problem("service.type", type, rule, fix);
+}
+
+export function earlyExposureProblem(type: string): ConfigProblem {
+  const rule = "would let clients outside the Kubernetes cluster in before this update has secured the members";
+  return problem(
+    "service.type",
+    type,
+    rule,
+    "Make the other changes in one update, and change the type in the next one",
+  );
+}
+
 /** Prometheus usually runs in a different namespace from the cluster. */
 function* monitoringWarnings({ networkPolicy, monitoring }: ClusterConfig): Iterable<ConfigProblem> {
   const isDefault = isDeepStrictEqual(networkPolicy?.metrics, [{ podSelector: {} }]);
@@ -42,13 +70,8 @@ export function* exposureWarnings(config: ClusterConfig): Iterable<ConfigProblem
 
 /** Risks of clients that connect from outside of the Kubernetes cluster. */
 function* outsideWarnings({ service, tls }: ClusterConfig): Iterable<ConfigProblem> {
-  if (!service || service.type === DEFAULT_SERVICE_TYPE) return;
+  if (!tls || !service || service.type === DEFAULT_SERVICE_TYPE) return;
   const { type } = service;
-  if (!tls) {
-    const rule = "lets clients outside the Kubernetes cluster connect, without encryption and without certificates";
-    yield problem("service.type", type, rule, `Add ${keyName("tls")}`);
-    return;
-  }
   const { dnsNames = [], ipAddresses = [] } = tls.certificates.find(({ alias }) => alias === "server") ?? {};
   // The names in externally managed Secrets are not in the config.
   if (tls.secrets || dnsNames.length + ipAddresses.length > 0) return;

@@ -4,7 +4,7 @@ export { clusterProblems, isBuiltInNamespace, versionInTag, warnings } from "./c
 export { newVolumeProblems } from "./disk-space";
 export { dnsNameWarnings } from "./dns-names";
 export { hasFlag, isEtcdFlag } from "./etcd-flags";
-export { exposureWarnings } from "./exposure";
+export { earlyExposureProblem, exposureWarnings, insecurity } from "./exposure";
 export { caKeyProblems, hostsProblems } from "./hosts";
 export { issuerSettingsProblems, LEAF_DURATION } from "./issuer";
 export { allowedNameProblems } from "./risky-flags";

@@ -12,6 +12,7 @@ export {
   type RecordedObjects,
 } from "./existing-objects";
 export { explainFailure } from "./explain";
+export { assertSecuredFirst } from "./exposure";
 export { awaitSharedFields, otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
 export { keepForeignFields } from "./foreign-fields";
 export { assertHistoryKept, historyProblems } from "./history";

@@ -30,7 +30,7 @@ const everywhere = [{ ipBlock: { cidr: "0.0.0.0/0" } }];
 
 async function expose({ stack }: Scenario): Promise<void> {
   await stack.set({
-    "etcd:service": JSON.stringify({ type: "NodePort" }),
+    "etcd:service": JSON.stringify({ type: "NodePort", allowInsecure: true }),
     "etcd:networkPolicy": JSON.stringify({ clients: everywhere }),
   });
 }

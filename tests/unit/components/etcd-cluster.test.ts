@@ -83,7 +83,7 @@ describe("objects around the members", () => {
   });
 
   test("a Service for each member; its settings may be Outputs", async () => {
-    const service = { perMember: true, type: pulumi.output("NodePort") };
+    const service = { perMember: true, type: pulumi.output("NodePort"), allowInsecure: true };
     const all = await declare("each", { createNamespace: false, replicas: 1, service });
     expect(objects(all)).toContain("Service each-0");
     const { inputs } = all.find(({ name }) => name === "each-0")!;

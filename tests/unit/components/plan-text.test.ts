@@ -80,10 +80,14 @@ test("a command in backticks stays on one line, unless it is longer than that", 
 test.each([
   [{}, { annotations: { team: "orders" } }, false],
   [{}, { labels: { team: "orders" } }, false],
-  [{ type: "LoadBalancer" }, { labels: { team: "orders" } }, false],
-  [{ type: "LoadBalancer" }, { annotations: { team: "orders" } }, false],
-  [{ type: "LoadBalancer" }, { annotations: { "networking.gke.io/load-balancer-type": "Internal" } }, true],
-  [{}, { type: "NodePort" }, true],
+  [{ type: "LoadBalancer", allowInsecure: true }, { labels: { team: "orders" } }, false],
+  [{ type: "LoadBalancer", allowInsecure: true }, { annotations: { team: "orders" } }, false],
+  [
+    { type: "LoadBalancer", allowInsecure: true },
+    { annotations: { "networking.gke.io/load-balancer-type": "Internal" } },
+    true,
+  ],
+  [{}, { type: "NodePort", allowInsecure: true }, true],
 ])("a Service with %j that gains or loses %j asks for a check of the clients: %s", (service, edit, asks) => {
   const specs = [tls({}, { service }), tls({}, { service: { ...service, ...edit } })];
   for (const [old, next] of [specs, specs.toReversed()]) {

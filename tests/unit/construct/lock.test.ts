@@ -45,6 +45,14 @@ test("`new` creates the lock file, and opens the bootstrap settings only until t
   expect(printed.at(-1)).toMatch(/new = true: has no effect/);
 });
 
+test("every warning is printed", () => {
+  const { etcd } = synthesize({ new: true, ...TLS, service: { type: "NodePort" } });
+  expect(printed).toContainEqual(
+    expect.stringMatching(/^shop\/etcd: service.type = "NodePort": .*has no name for them/),
+  );
+  expect(printed).toHaveLength(etcd.warnings.length);
+});
+
 test.each([false, true])("changed props change no object and no endpoint (new: %s)", (isNew) => {
   synthesize({ lock, new: true });
   const [before, after] = [synthesize({ lock, new: isNew }), synthesize({ lock, new: isNew, ...TLS })];

@@ -17,6 +17,7 @@ type Json = any;
 describe("Services for clients outside", () => {
   const service = {
     type: "LoadBalancer",
+    allowInsecure: true,
     perMember: true,
     annotations: { "example.org/balancer": "internal", "pulumi.com/skipAwait": "false" },
     labels: { team: "storage" },
@@ -35,7 +36,7 @@ describe("Services for clients outside", () => {
 
   test("exist for every member, and only if the config asks for them", () => {
     expect(renderMemberServices(exposed).map(({ metadata }) => metadata.name)).toEqual(["etcd-0", "etcd-1", "etcd-2"]);
-    expect(renderMemberServices(parseSpec({ service: { type: "NodePort" } }).spec)).toEqual([]);
+    expect(renderMemberServices(parseSpec({ service: { type: "NodePort", allowInsecure: true } }).spec)).toEqual([]);
     expect(renderMemberServices(plain)).toEqual([]);
   });
 });

@@ -51,7 +51,7 @@ test.each([
   ["all annotations", (annotations) => ({ service: { annotations } }), { a: "b" }, "Service db"],
   [
     "a range",
-    (range) => ({ service: { type: "LoadBalancer", loadBalancerSourceRanges: [range] } }),
+    (range) => ({ service: { type: "LoadBalancer", allowInsecure: true, loadBalancerSourceRanges: [range] } }),
     "10.0.0.0/8",
     "Service db",
   ],

@@ -88,7 +88,12 @@ describe("operation", () => {
     ["an etcd flag", {}, { extraArgs: { "pre-vote": true } }, { kind: "template", templateChanged: true }],
     ["the next minor release", { version: "3.6.17" }, { version: "3.7.3" }, { kind: "template" }],
     ["a timeout", {}, { rollout: { stepTimeout: "9m" } }, { kind: "none", templateChanged: false }],
-    ["another type of Service", {}, { service: { type: "NodePort" } }, { kind: "none", templateChanged: false }],
+    [
+      "another type of Service",
+      {},
+      { service: { type: "NodePort", allowInsecure: true } },
+      { kind: "none", templateChanged: false },
+    ],
     [
       "a NetworkPolicy and a PodMonitor",
       {},

@@ -141,8 +141,8 @@ describe("refusals", () => {
     ],
     [
       "another class of a load balancer",
-      { service: { type: "LoadBalancer" } },
-      { service: { type: "LoadBalancer", loadBalancerClass: "example.org/internal" } },
+      { service: { type: "LoadBalancer", allowInsecure: true } },
+      { service: { type: "LoadBalancer", allowInsecure: true, loadBalancerClass: "example.org/internal" } },
       "etcd:service.loadBalancerClass",
       /Set the type to ClusterIP in one update/,
     ],

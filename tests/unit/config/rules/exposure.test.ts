@@ -1,4 +1,4 @@
-import { parseSpec } from "../../../../config";
+import { classify, parseSpec } from "../../../../config";
 import { expectProblem, problemsOf } from "../problems-of";
 
 const warningsOf = (raw: Record<string, unknown>) =>
@@ -74,8 +74,40 @@ describe("clients outside of the Kubernetes cluster", () => {
   const service = { type: "NodePort" };
   const server = (names: object) => ({ issuerRef: { name: "ca" }, certificates: [{ alias: "server", ...names }] });
 
-  test("are warned about plaintext", () => {
-    expect(warningsOf({ service })).toEqual([expect.stringMatching(/^etcd:service.type: .*without encryption/)]);
+  const tls = (client: object) => ({ ...server({ dnsNames: ["etcd.example.org"] }), client });
+  const auth = { secretName: "root", enabled: true };
+
+  describe.each([
+    ["no TLS", {}, /in plaintext.*Add etcd:tls/],
+    ["a password without TLS", { auth }, /in plaintext.*Add etcd:tls/],
+    [
+      "alsoPlaintext",
+      { tls: tls({ alsoPlaintext: true }), auth },
+      /in plaintext.*Remove etcd:tls.client.alsoPlaintext/,
+    ],
+    ["no client certificates", { tls: tls({ auth: "none" }) }, /without a certificate or a password/],
+    ["authentication that may be off", { tls: tls({ auth: "none" }), auth: { secretName: "root" } }, /auth.enabled/],
+  ])("with %s", (_, raw, text) => {
+    test.each([service, { type: "LoadBalancer", perMember: true }])("need allowInsecure behind %j", (exposed) => {
+      expectProblem(problemsOf({ ...raw, service: exposed }), "etcd:service.type", text);
+      const { spec } = parseSpec({ ...raw, service: { ...exposed, allowInsecure: true } });
+      expect(spec.service).toEqual({ ...exposed, stableEndpoints: true });
+    });
+
+    test("get in only after the update that secures the members", () => {
+      const secure = { ...raw, tls: tls({}) };
+      const [open, closed, exposed] = [raw, secure, { ...secure, service }].map((each) => parseSpec(each).spec);
+      expect(() => classify(open, exposed)).toThrow(/service.type = "NodePort": .* before this update has secured/);
+      expect(classify(open, closed).kind).not.toBe("none");
+      expect(classify(closed, exposed).kind).toBe("none");
+      const allowed = parseSpec({ ...raw, service: { ...service, allowInsecure: true } }).spec;
+      expect(classify(open, allowed).kind).toBe("none");
+      expect(classify(allowed, exposed).kind).not.toBe("none");
+    });
+  });
+
+  test("may use passwords instead of certificates", () => {
+    expect(parseSpec({ service, tls: tls({ auth: "none" }), auth }).spec.service.type).toBe("NodePort");
   });
 
   test("need their name or address in the server certificate", () => {

@@ -40,7 +40,7 @@ const storageCas = (section: string, storage: object) =>
     }),
   );
 const inBucket = { backup: { schedule: "0 3 * * *", s3: { bucket: "etcd" } } };
-const balanced = { service: { type: "LoadBalancer" } };
+const balanced = { service: { type: "LoadBalancer", allowInsecure: true } };
 const subject = (prefix: string): Record<string, Sample> => ({
   [`${prefix}.organizations`]: { value: ["Example"] },
   [`${prefix}.countries`]: { value: ["PT"] },
@@ -88,12 +88,12 @@ export const SAMPLES: Record<string, Sample> = {
   "pod.initContainers": { value: [{ name: "wait", image: "localhost/wait" }] },
   "pod.sidecars": { value: [{ name: "proxy", image: "localhost/proxy" }] },
   "pod.volumes": { value: [{ name: "scratch", emptyDir: {} }] },
-  "service.type": { value: "NodePort" },
+  "service.type": { value: "NodePort", base: { service: { allowInsecure: true } } },
   "service.perMember": { value: true },
   "service.stablePeers": { value: true },
   "service.annotations": { value: { team: "db" } },
   "service.labels": { value: { team: "db" } },
-  "service.nodePort": { value: 30079, base: { service: { type: "NodePort" } } },
+  "service.nodePort": { value: 30079, base: { service: { type: "NodePort", allowInsecure: true } } },
   "service.loadBalancerClass": { value: "internal", base: balanced },
   "service.loadBalancerSourceRanges": { value: ["203.0.113.0/24"], base: balanced },
   "service.externalTrafficPolicy": { value: "Local", base: balanced },
@@ -238,7 +238,7 @@ export const SAMPLES: Record<string, Sample> = {
 
 /** Keys and sections that change no rendered object, but steer what an update does. */
 export const STEERING: RegExp[] = [
-  /^service\.stableEndpoints$/,
+  /^service\.(stableEndpoints|allowInsecure)$/,
   /^(protect|adopt)$/,
   /^(maintenance|migrate)\./,
   /^auth\.(secretName|enabled|users)/,

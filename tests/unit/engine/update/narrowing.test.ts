@@ -18,7 +18,8 @@ const key = (algorithm: string, size?: number): EtcdSpec => server({ privateKey:
 const suites = (...names: string[]): EtcdSpec =>
   tls({ cipherSuites: names.map((name) => `TLS_ECDHE_${name}_WITH_AES_128_GCM_SHA256`) });
 const service = (settings: object): EtcdSpec => plainSpec(3, { service: settings });
-const ranges = (...all: string[]): EtcdSpec => service({ type: "LoadBalancer", loadBalancerSourceRanges: all });
+const ranges = (...all: string[]): EtcdSpec =>
+  service({ type: "LoadBalancer", allowInsecure: true, loadBalancerSourceRanges: all });
 const policy = (...clients: object[]): EtcdSpec => plainSpec(3, { networkPolicy: { clients } });
 const only = (app: string): object => ({ podSelector: { matchLabels: { app } } });
 
@@ -62,7 +63,12 @@ test.each<[string, EtcdSpec, EtcdSpec, string[]]>([
   ["clients that require TLS 1.3", tls(), tls({}, { extraArgs: { "tls-max-version": "TLS1.2" } }), []],
   ["HTTP gateway", plainSpec(), plainSpec(3, { extraArgs: { "enable-grpc-gateway": false } }), []],
   ["loses db-1, db-2", plainSpec(), plainSpec(1), ["last"]],
-  ["stops being a LoadBalancer", service({ type: "LoadBalancer" }), service({ type: "NodePort" }), []],
+  [
+    "stops being a LoadBalancer",
+    service({ type: "LoadBalancer", allowInsecure: true }),
+    service({ type: "NodePort", allowInsecure: true }),
+    [],
+  ],
   ["admits only 192.0.2.0/25", ranges("192.0.2.0/24"), ranges("192.0.2.0/25"), []],
   ["Services of the members are deleted", service({ perMember: true }), plainSpec(), ["own-service"]],
   ["NetworkPolicy starts", plainSpec(), policy(only("last")), ["own-service"]],
@@ -80,7 +86,11 @@ test.each<[string, EtcdSpec, EtcdSpec]>([
   ["all suites again", suites("RSA"), tls()],
   ["the end of a suite for another key", suites("RSA", "ECDSA"), suites("RSA")],
   ["fewer members that nobody names", tlsSpec(5), tlsSpec(3)],
-  ["a load balancer", service({ type: "NodePort" }), service({ type: "LoadBalancer" })],
+  [
+    "a load balancer",
+    service({ type: "NodePort", allowInsecure: true }),
+    service({ type: "LoadBalancer", allowInsecure: true }),
+  ],
   ["a wider range", ranges("192.0.2.0/25"), ranges("192.0.2.0/24")],
   ["a policy for all pods", policy(only("last")), policy({ podSelector: {} })],
 ])("%s cuts nobody off", async (_, from, to) => {

@@ -82,7 +82,6 @@ export {
   earlyExposureProblem,
   electionTimes,
   hasFlag,
-  insecurity,
   isEtcdFlag,
   isServed,
   maintainsUsers,

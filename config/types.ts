@@ -215,6 +215,8 @@ export interface PodSpec {
 export interface ServiceSpec {
   /** Absent: `ClusterIP`. */
   type?: "NodePort" | "LoadBalancer";
+  /** Whether these types may serve plaintext, or clients without credentials. */
+  allowInsecure?: true;
   /** Whether each member has a dedicated Service. */
   perMember?: true;
   /** Whether `endpoints` omits the pod URLs. */

@@ -123,9 +123,8 @@ function* serviceProblems({ service: old }: EtcdSpec, { service: next }: EtcdSpe
 
 /** Services change before the members do, and stay changed if the update fails. */
 function* earlyExposure(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProblem> {
-  const type = next.service?.type;
-  // A config that stays insecure has `service.allowInsecure`.
-  if (type && type !== old.service?.type && insecurity(old) && !insecurity(next)) yield earlyExposureProblem(type);
+  const { type, allowInsecure } = next.service ?? {};
+  if (type && type !== old.service?.type && !allowInsecure && insecurity(old)) yield earlyExposureProblem(type);
 }
 
 /** While TLS stays on, an update can do one of three things: rotate, change certificates or CAs, or change the protocol. */

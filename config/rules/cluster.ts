@@ -51,7 +51,7 @@ export function* clusterProblems(config: ClusterConfig, spec: EtcdSpec): Iterabl
   if (spec.pod) yield* podProblems(spec.pod, spec);
   yield* podSpecProblems(spec);
   if (spec.service) yield* serviceProblems(spec.service);
-  yield* insecureServiceProblems(config, spec);
+  yield* insecureServiceProblems(spec);
   yield* repeated("extraEnv", "name", spec.extraEnv, "Remove one of the two");
   yield* monitoringProblems(spec);
   yield* authProblems(spec);

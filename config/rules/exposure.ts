@@ -36,9 +36,9 @@ export function insecurity({ tls, auth }: EtcdSpec): { how: string; fix: string 
 }
 
 /** The members' Services have the type of the client Service, so this covers `service.perMember`. */
-export function* insecureServiceProblems(config: ClusterConfig, spec: EtcdSpec): Iterable<ConfigProblem> {
+export function* insecureServiceProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   const [type, found] = [spec.service?.type, insecurity(spec)];
-  if (!type || !found || config.service?.allowInsecure) return;
+  if (!type || !found || spec.service?.allowInsecure) return;
   const rule = `would serve clients outside the Kubernetes cluster ${found.how}`;
   const fix = `${found.fix}, or use the type ClusterIP. If you trust everyone on that network, set ${keyName("service.allowInsecure")} to true`;
   yield problem("service.type", type, rule, fix);

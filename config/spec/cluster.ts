@@ -88,16 +88,13 @@ function clusterSpec(config: ClusterConfig, defaulted: DefaultedKey[]): EtcdSpec
     },
     pod: whatIsSet<PodSpec>(pod, { automountServiceAccountToken: false, liveness: "read" }),
     jobs: whatIsSet<JobsSpec>(config.jobs, {}),
-    // `allowInsecure` changes nothing in the cluster.
-    service: whatIsSet<ServiceSpec>(
-      { ...config.service, allowInsecure: undefined },
-      {
-        type: DEFAULT_SERVICE_TYPE,
-        perMember: false,
-        stableEndpoints: false,
-        stablePeers: false,
-      },
-    ),
+    service: whatIsSet<ServiceSpec>(config.service, {
+      type: DEFAULT_SERVICE_TYPE,
+      allowInsecure: false,
+      perMember: false,
+      stableEndpoints: false,
+      stablePeers: false,
+    }),
     networkPolicy: config.networkPolicy,
     monitoring: monitoringSpec(config.monitoring),
     backup: config.backup && backupSpec(config.backup, identity),

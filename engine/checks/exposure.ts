@@ -1,4 +1,4 @@
-import { clientServiceName, earlyExposureProblem, insecurity } from "../../config";
+import { clientServiceName, earlyExposureProblem } from "../../config";
 import { stageOf } from "../../manifests";
 import { type KubeCluster, refuse } from "../cluster";
 import { templateFlags } from "../data";
@@ -9,8 +9,8 @@ import { templateFlags } from "../data";
  */
 export async function assertSecuredFirst(cluster: KubeCluster): Promise<void> {
   const { spec } = cluster;
-  const type = spec.service?.type;
-  if (!type || insecurity(spec)) return;
+  const { type, allowInsecure } = spec.service ?? {};
+  if (!type || allowInsecure) return;
   const [workload, pods, service] = await Promise.all([
     cluster.workload(),
     cluster.pods(),
@@ -19,6 +19,6 @@ export async function assertSecuredFirst(cluster: KubeCluster): Promise<void> {
   if (!workload || (service?.spec as { type?: string } | undefined)?.type === type) return;
   const stages = [workload.templateAnnotations, ...pods.map(({ annotations }) => annotations)].map(stageOf);
   const hasPlaintext = stages.some((stage) => stage && stage.client !== "tls");
-  const admitsAnyone = !spec.auth?.enabled && templateFlags(workload)["client-cert-auth"] !== "true";
+  const admitsAnyone = !spec.auth?.enabled && !templateFlags(workload)?.["trusted-ca-file"];
   if (hasPlaintext || admitsAnyone) refuse([{ code: null, ...earlyExposureProblem(type) }]);
 }

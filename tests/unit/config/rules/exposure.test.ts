@@ -32,7 +32,7 @@ describe("settings of the Services", () => {
     ],
     ["label that selects members", { labels: { "app.kubernetes.io/name": "x" } }, "labels", /another name/],
   ])("%s is refused", (_, service, key, text) => {
-    const found = problemsOf({ service });
+    const found = problemsOf({ service: { ...service, allowInsecure: true } });
     expect(found).toHaveLength(1);
     expect(found[0]?.path).toMatch(`etcd:service.${key}`);
     expectProblem(found, found[0]!.path, text);
@@ -91,7 +91,7 @@ describe("clients outside of the Kubernetes cluster", () => {
     test.each([service, { type: "LoadBalancer", perMember: true }])("need allowInsecure behind %j", (exposed) => {
       expectProblem(problemsOf({ ...raw, service: exposed }), "etcd:service.type", text);
       const { spec } = parseSpec({ ...raw, service: { ...exposed, allowInsecure: true } });
-      expect(spec.service).toEqual({ ...exposed, stableEndpoints: true });
+      expect(spec.service).toEqual({ ...exposed, allowInsecure: true, stableEndpoints: true });
     });
 
     test("get in only after the update that secures the members", () => {

@@ -12,7 +12,7 @@ const permissions = [{ prefix: "/app/", access: "read" }, { key: "/lock" }];
 /** Arguments of `EtcdCluster` that have every key between them. */
 export const CLUSTERS = [
   { defaults: 2 },
-  { service: { stableEndpoints: true } },
+  { service: { stableEndpoints: true, allowInsecure: true } },
   ...Object.keys(SAMPLES).map((key) => configsFor(key).with),
   { tls: { secrets: { server: "a", peer: "b", client: "c", "metrics-exporter": "d" } } },
   {

@@ -21,6 +21,7 @@ const COMPARISONS: Comparison[] = [
   installation.binary,
   installation.user,
   installation.configFile,
+  installation.unknownKeys,
   addresses.peerAddress,
   addresses.peerListener,
   addresses.clientAddress,

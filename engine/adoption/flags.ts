@@ -116,6 +116,8 @@ function changedFlag({ etcd, issues }: Candidate, flag: string, minor: Minor, ne
     what: `runs with --${flag}=${value}, and would ${next === undefined ? "lose this setting" : `get ${next}`}`,
     keep: { ...keep, edits: [...keep.edits, ...(issues ? requiredNames(flag, value) : [])] },
     byHand: "Set it to the value for all members",
+    // Without it, every certificate of the CA would get in.
+    mustStay: flag === "client-cert-allowed-hostname",
   };
 }
 

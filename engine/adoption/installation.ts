@@ -145,3 +145,27 @@ export function* configFile({ etcd }: Candidate): Iterable<Difference> {
     byHand: `Check the file. ${ONE_AT_A_TIME}, ${RESTART}`,
   };
 }
+
+const ALLOWED_CN = "client-transport-security.allowed-cn";
+
+/** Adopted members have no config file, so they lose what no flag can say. A value may be a secret, and is never quoted. */
+export function* unknownKeys({ etcd }: Candidate): Iterable<Difference> {
+  for (const name of etcd.unknownKeys ?? []) {
+    const what = `has ${name} in ${etcd.flags["config-file"]}, and would lose it`;
+    if (name === ALLOWED_CN)
+      yield {
+        name,
+        path: "adopt",
+        what: `${what}, because etcd has no flag for it. Every certificate of the CA could then read and change the data`,
+        byHand: `Give the certificates of your clients, and of the members, a DNS name. ${ONE_AT_A_TIME}, replace the key with allowed-hostname and those names, ${RESTART}`,
+        mustStay: true,
+      };
+    else
+      yield {
+        name,
+        path: "adopt",
+        what: `${what}: pulumi-etcd knows no flag for this key`,
+        byHand: "Check whether your release of etcd reads it",
+      };
+  }
+}

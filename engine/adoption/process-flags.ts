@@ -10,7 +10,7 @@ type Program = Pick<RunningEtcd, "version" | "listedFlags" | "folder">;
 /** etcd reads this variable, although it is no flag. */
 const ARCHITECTURE = "ETCD_UNSUPPORTED_ARCH";
 
-/** etcd ignores variables and config file keys that its release does not know. They may be other programs' secrets. */
+/** etcd ignores variables that its release does not know. They may be other programs' secrets. */
 export function isReadBy({ version, listedFlags }: Program, flag: string): boolean {
   const isKnown = version !== undefined && isSupported(version) ? hasFlag(minorOf(version), flag) : isEtcdFlag(flag);
   return flag !== "version" && (isKnown || listedFlags.includes(flag));

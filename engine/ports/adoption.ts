@@ -23,6 +23,8 @@ export interface RunningEtcd {
   flags: Record<string, string>;
   /** Its other environment variables. */
   variables: Record<string, string>;
+  /** The keys of its config file that have a value, but no flag. A dot separates a key from its section. */
+  unknownKeys?: string[];
   /** Whether its config file has changed since it started. */
   hasNewerConfig?: boolean;
   /** The path of its unit file. */

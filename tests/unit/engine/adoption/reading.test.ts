@@ -1,7 +1,7 @@
 import { parseHosts } from "../../../../config";
 import { readRunning } from "../../../../engine/adapters/hosts/adoption";
 import { adoptedDropIn, adoptionNotes, serviceProblems, withConfigFile } from "../../../../engine/adoption";
-import { ADDRESSES, installed, preview } from "./installed";
+import { ADDRESSES, installed, preview, usualFlags } from "./installed";
 
 /** What the script prints on a host. */
 function printed(args: string[], { environment = [], program = "/usr/local/bin/etcd" } = {}) {
@@ -142,6 +142,49 @@ describe("a config file", () => {
       "peer-cert-allowed-cn": "a,b",
       "peer-auto-tls": "false",
     });
+  });
+
+  /** A member with TLS and these keys in its file. */
+  function withKeys(top: object, client: object = {}) {
+    const member = installed(0, "https");
+    const security = {
+      "cert-file": "/pki/member.pem",
+      "key-file": "/pki/member-key.pem",
+      "trusted-ca-file": "/pki/ca.pem",
+      "client-cert-auth": true,
+    };
+    const sections = { "client-transport-security": { ...security, ...client }, "peer-transport-security": security };
+    const text = JSON.stringify({ ...usualFlags(0, "https"), ...sections, ...top });
+    return [withConfigFile({ ...member, flags: { "config-file": "/etcd.yml" } }, text)];
+  }
+  const issuing = (members, more = {}) => preview(members, { tls: {}, ...more }, { hasCaKey: true }).pasted();
+
+  test.each([
+    ["newer-setting", { "newer-setting": "hunter2" }, {}],
+    ["enable-newer", { "enable-newer": false }, {}],
+    ["newer-key-file", { "newer-key-file": "/hunter2" }, {}],
+    ["clienttlsinfo", { ClientTLSInfo: { CRLFile: "/hunter2" } }, {}],
+    ["client-transport-security.name", {}, { name: "hunter2" }],
+  ])("has %s, which stops the adoption until it is accepted", (name, top, client) => {
+    const { texts } = issuing(withKeys(top, client));
+    expect(texts).toEqual([expect.stringContaining(`has ${name} in /etcd.yml, and would lose it`)]);
+    expect(texts[0]).toContain(`add "${name}" to acceptChanges`);
+    expect(texts[0]).not.toContain("hunter2");
+    expect(issuing(withKeys(top, client), { acceptChanges: [name] }).texts).toEqual([]);
+  });
+
+  test("may have empty keys, and those of the sample file for proxies and discovery", () => {
+    const unused = { newer: null, other: "", proxy: "off", "proxy-failure-wait": 5000, "discovery-fallback": "proxy" };
+    expect(issuing(withKeys(unused, { "allowed-cn": [] })).texts).toEqual([]);
+  });
+
+  test("never loses the names that the client port admits", () => {
+    const acceptChanges = ["client-transport-security.allowed-cn", "client-cert-allowed-hostname"];
+    const { texts } = issuing(withKeys({}, { "allowed-cn": ["app"] }), { acceptChanges });
+    expect(texts).toEqual([expect.stringMatching(/allowed-cn in .* replace the key with allowed-hostname/)]);
+    const advised = issuing(withKeys({}, { "allowed-hostname": ["app.example.org"] }), { acceptChanges });
+    expect(advised.texts).toEqual([]);
+    expect(advised.spec.extraArgs["client-cert-allowed-hostname"]).toBe("app.example.org");
   });
 
   test.each(["", "name: [one"])("that is gone or damaged is refused: %j", (text) => {

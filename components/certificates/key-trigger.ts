@@ -1,6 +1,6 @@
+import { hash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import type { LeafAlias } from "../../config";
-import { fingerprint } from "../../manifests";
 import { knownOf } from "../resources/known";
 import { ownChild } from "../resources/own-child";
 import { recordedChildren } from "../resources/recorded-children";
@@ -34,7 +34,7 @@ export async function caTrigger(
   const record = new pulumi.ComponentResource(RECORD, `${name}-keys`, {}, ownChild({ parent, dependsOn }));
   // Only a resource that is in the state has a URN.
   await knownOf(record.urn);
-  return pem ? fingerprint(pem) : COMING;
+  return pem ? hash("sha256", pem.trim()).slice(0, 16) : COMING;
 }
 
 /** The CA (PEM) of each stored certificate whose key has no CA in its trigger. */

@@ -79,14 +79,21 @@ export {
 } from "./problems";
 export { type QualifiedUser, qualifiedUsers } from "./qualified-users";
 export {
+  type Admitted,
+  configuredUsers,
   earlyExposureProblem,
   electionTimes,
+  gatewayActsAsServer,
+  gatewayUserProblem,
   hasFlag,
   isEtcdFlag,
   isServed,
   maintainsUsers,
   newVolumeProblems,
+  SUPPLIED_CA,
   servableKeys,
+  sharedCaOf,
+  strangerProblems,
   versionInTag,
 } from "./rules";
 export { same } from "./same";

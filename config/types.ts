@@ -372,5 +372,5 @@ export type Scheme = "http" | "https";
 /** What the liveness probe of a member checks. */
 export type Liveness = "read" | "process" | "leader";
 
-/** `settings.autoCompaction.retention`, `settings.quota` and `tls.peer.membersOnly`. */
-export type DefaultedKey = "retention" | "quota" | "membersOnly";
+/** `settings.autoCompaction.retention`, `settings.quota`, `tls.peer.membersOnly` and `tls.client.allowedNames`. */
+export type DefaultedKey = "retention" | "quota" | "membersOnly" | "allowedNames";

@@ -8,6 +8,8 @@ import {
   parseSpec,
   problem,
   same,
+  sharedCaOf,
+  strangerProblems,
   trustBundleName,
   withKeptQuota,
 } from "../config";
@@ -37,9 +39,14 @@ export const SOURCES_FILE = "PULUMI_ETCD_SOURCES";
 export function wantedConfig(source: LockedSource, running: EtcdSpec | "new" | undefined): ParsedConfig {
   const parsed = sourceConfig(source, running);
   if (source.validate) validateKubernetesFields(parsed.spec);
-  const problems = [...unsupportedKeys(parsed.spec), ...(running === "new" ? newVolumeProblems(parsed.spec) : [])];
+  const problems = [...unsupportedKeys(parsed.spec), ...(running === "new" ? newClusterProblems(parsed.spec) : [])];
   if (problems.length > 0) throw new ConfigError(problems);
   return parsed;
+}
+
+/** The pipeline creates a new cluster without the checks of an update. */
+function newClusterProblems(spec: EtcdSpec): ConfigProblem[] {
+  return [...newVolumeProblems(spec), ...strangerProblems(spec, sharedCaOf(spec.tls))];
 }
 
 /** Parses the config. A cluster that is not new keeps its default version and quota. Throws `ConfigError`. */

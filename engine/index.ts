@@ -12,6 +12,7 @@ export {
 export {
   assertCorrectContext,
   assertHistoryKept,
+  assertNoStrangers,
   assertOwner,
   assertOwnNamespace,
   assertPermissions,

@@ -205,8 +205,8 @@ export interface ClientArgs {
   auth?: pulumi.Input<"required" | "none"> | undefined;
   /** Serves plaintext in addition to TLS on port 2379, so that clients can switch one at a time. Peer traffic still uses TLS. Set it when you add TLS, and remove it once all clients use TLS. To remove TLS, set it in a separate update first. Default: `false`. */
   alsoPlaintext?: pulumi.Input<boolean> | undefined;
-  /** Restricts port 2379 to the cluster's own certificates and certificates with one of these DNS names or IP addresses. `[]` allows only the cluster's own. Disables etcd's HTTP gateway, and requires etcd 3.5.15 or later. Default: any certificate from a trusted CA. */
-  allowedNames?: pulumi.Input<pulumi.Input<string>[]> | undefined;
+  /** Restricts port 2379 to the cluster's own certificates and certificates with one of these DNS names or IP addresses. `[]` allows only the cluster's own, and `any` every certificate from a trusted CA. A list disables etcd's HTTP gateway, and requires etcd 3.5.15 or later. Default: `any` if the CA belongs to the cluster or its namespace. Otherwise a new cluster gets `[]` where that can work, and any other must set the key. */
+  allowedNames?: pulumi.Input<pulumi.Input<string>[] | "any"> | undefined;
 }
 
 export interface ClientCertificateArgs {

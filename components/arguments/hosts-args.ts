@@ -89,8 +89,8 @@ export interface HostClientArgs {
   auth?: pulumi.Input<"required" | "verify" | "none"> | undefined;
   /** Serves plaintext in addition to TLS on port 2379, so that clients can switch one at a time. Peer traffic still uses TLS. Set it when you add TLS, and remove it once all clients use TLS. To remove TLS, set it in a separate update first. Default: `false`. */
   alsoPlaintext?: pulumi.Input<boolean> | undefined;
-  /** Restricts port 2379 to the cluster's own certificates and certificates with one of these DNS names or IP addresses. `[]` allows only the cluster's own. Disables etcd's HTTP gateway, and requires etcd 3.5.15 or later. Default: any certificate from a trusted CA. */
-  allowedNames?: pulumi.Input<pulumi.Input<string>[]> | undefined;
+  /** Restricts port 2379 to the cluster's own certificates and certificates with one of these DNS names or IP addresses. `[]` allows only the cluster's own, and `any` every certificate from a trusted CA. A list disables etcd's HTTP gateway, and requires etcd 3.5.15 or later. Required with `certificates` or `caKey`. Default with `tls.ca`: `any`. */
+  allowedNames?: pulumi.Input<pulumi.Input<string>[] | "any"> | undefined;
   /** Also serves plaintext on 127.0.0.1:2379, for clients on the same host. Default: false. */
   plaintextOnLoopback?: pulumi.Input<boolean> | undefined;
 }

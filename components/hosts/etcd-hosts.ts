@@ -23,6 +23,7 @@ import { handedPassword } from "./handed-password";
 import { findMachines, machineInputs } from "./machine-inputs";
 import { refuseRename } from "./renamed-hosts";
 import { requireHostRollout } from "./skipped-rollout";
+import { unchosenAdmission } from "./unchosen-admission";
 import { declareUserData } from "./user-data";
 
 export type { HostCertificate } from "./declared-tls";
@@ -90,7 +91,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     const isItself = refuseRename(component, hosts.resolved);
     const identity = new Identity(
       name,
-      { stack: stackName(), knownAs },
+      { stack: stackName(), knownAs, unchosen: unchosenAdmission(keys, hosts.withPlaceholders) },
       { parent: this, dependsOn: isItself.then<pulumi.Resource[], never>(() => []) },
     );
     const { owner } = identity;

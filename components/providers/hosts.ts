@@ -239,7 +239,7 @@ function mayRun(olds: Partial<HostsInputs>, { access }: Pick<HostsInputs, "acces
 
 function requestOf(
   olds: Partial<HostsInputs>,
-  { spec, access, owner, ca, leaves = {}, formerLeaves, ownServer, adopting }: HostsInputs,
+  { spec, access, owner, ca, leaves = {}, formerLeaves, ownServer, adopting, issuedWith }: HostsInputs,
 ): HostsRequest {
   const adopt = typeof access.adopt === "string" ? access.adopt : undefined;
   return {
@@ -249,6 +249,7 @@ function requestOf(
     formerLeaves,
     ownServer: ifKnown(ownServer),
     ...ifKnown(adopting),
+    isCaSupplied: issuedWith !== "tls.ca",
     ca,
     acceptChanges: access.acceptChanges,
     discardData: access.discardData,

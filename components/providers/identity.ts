@@ -1,7 +1,8 @@
 import { randomUUID } from "node:crypto";
-import { CodedError, defaultQuota, type EtcdSpec, same } from "../../config";
+import { CodedError, type ConfigProblem, defaultQuota, type EtcdSpec, same, withoutCode } from "../../config";
 import {
   assertHistoryKept,
+  assertNoStrangers,
   assertOwner,
   assertOwnNamespace,
   assertPermissions,
@@ -21,6 +22,7 @@ import {
   keepForeignFields,
   keptQuota,
   objectsOf,
+  Refusal,
   reclaimFields,
   shareFields,
 } from "../../engine";
@@ -67,6 +69,8 @@ interface IdentityInputs extends CommonInputs, Preflight, Corrections {
    * size.
    */
   backupSize?: string;
+  /** On hosts: see `unchosenAdmission`. */
+  unchosen?: ConfigProblem[] | undefined;
   /** On hosts: the default of `rollCall`. False for stacks of earlier releases, whose user data must not change. */
   rollCall?: boolean;
   /** On hosts: see `installScript`. Absent for stacks of 0.3.0 and earlier, for the same reason. */
@@ -95,6 +99,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     // A preview must not generate an ID, because the update would generate a different one.
     const ownerId = olds.ownerId ?? (dryRun ? undefined : randomUUID());
     const kept = ownerId === undefined ? {} : { ownerId };
+    if (news.unchosen && olds.ownerId === undefined) throw new Refusal(news.unchosen.map(withoutCode));
     if (!place) return { ...kept, ...scriptDefaults(olds) };
     if (!ports) return kept;
     await assertNamespaceStays({
@@ -113,6 +118,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     if (createNamespace && olds.ownerId === undefined) await assertOwnNamespace(ports, place);
     const owner = ownerText(stack, ownerId ?? "new");
     const live = early(ports.kube.workload(place as EtcdSpec));
+    const strangers = coming && early(assertNoStrangers(new Cluster(ports, coming)));
     const existing = early(existingOf(ports, olds, news));
     const corrections = early(findCorrections(ports, olds, coming, { owner, recorded: news.recorded }));
     if (news.replacesNamespace && (await live)) throw namespaceRefusal(place.namespace, CLUSTER_LOSS);
@@ -133,6 +139,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const adopts = step !== undefined;
     if (coming) await assertHistoryKept(new Cluster(ports, coming), olds.ownerId === undefined);
     if (coming) await assertSecuredFirst(new Cluster(ports, coming));
+    await strangers;
     // This cannot be in `apply`: Pulumi also writes objects in updates where this resource has no diff.
     if (dryRun === false && news.coming) {
       await existing;

@@ -1,5 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type EtcdSpec, type HostsAccess, type IssuerSpec, type LeafSpec, type PemLeaf, withCode } from "../../config";
+import {
+  type ConfigProblem,
+  type EtcdSpec,
+  type HostsAccess,
+  type IssuerSpec,
+  type LeafSpec,
+  type PemLeaf,
+  withCode,
+} from "../../config";
 import { ownerText } from "../../manifests";
 import type { FormerRoute, ProviderRef } from "../providers";
 import type { Condition, LastOperation, Member, NearOutages, WorkloadChange } from "../state/outputs";
@@ -27,6 +35,8 @@ export interface IdentityArgs {
   place?: pulumi.Input<Pick<EtcdSpec, "name" | "namespace" | "workload">>;
   /** See `CommonInputs`. */
   coming?: pulumi.Input<EtcdSpec>;
+  /** See `unchosenAdmission`. */
+  unchosen?: ConfigProblem[] | undefined;
   createNamespace?: boolean;
   /** See `replacesNamespace`. */
   replacesNamespace?: pulumi.Input<boolean | undefined>;

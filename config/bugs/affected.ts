@@ -16,6 +16,8 @@ function conditionsOf(spec: EtcdSpec, hasAuth: boolean): Record<Condition, boole
       flags.some((flag) => flag.endsWith("bootstrap-defrag-threshold-megabytes")),
     "http-port": settings?.httpPort !== undefined,
     crl: flags.includes("client-crl-file"),
+    // No update gets this far with such a user.
+    "server-user": false,
     manual: false,
   };
 }

@@ -2,7 +2,7 @@
 export const NEWEST_PATCHES: readonly string[] = ["3.5.37", "3.6.18", "3.7.5"];
 
 /** What a cluster must have or do for a bug to affect it. `manual`: an action that updates never perform. */
-export type Condition = "members" | "auth" | "tls" | "defragment" | "http-port" | "crl" | "manual";
+export type Condition = "members" | "auth" | "tls" | "defragment" | "http-port" | "crl" | "server-user" | "manual";
 
 export interface EtcdBug {
   /** Completes "In this release, ...". */
@@ -23,6 +23,14 @@ export interface EtcdBug {
   /** Updates add no members to a cluster with this bug. */
   losesPromotion?: true;
 }
+
+/** A config or cluster that it affects is refused. */
+export const GATEWAY_USER: EtcdBug = {
+  effect: "a client of the HTTP gateway can act as the user that the server certificate names",
+  pulls: [23150],
+  fixed: ["3.5.38", "3.6.19", "3.7.6"],
+  when: ["auth", "server-user"],
+};
 
 /** Serious etcd bugs by category. A warning lists only a few, so the most severe come first. */
 export const ETCD_BUGS: Readonly<Record<string, readonly EtcdBug[]>> = {
@@ -90,6 +98,7 @@ export const ETCD_BUGS: Readonly<Record<string, readonly EtcdBug[]>> = {
       fixed: ["3.5.30", "3.6.11"],
       when: ["auth"],
     },
+    GATEWAY_USER,
     { effect: "an alarm turns off checks of permissions", fixed: ["3.5.36"], when: ["auth"] },
     {
       effect: "the gRPC port accepts revoked certificates",

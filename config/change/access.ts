@@ -25,13 +25,14 @@ export function accessAfter(old: EtcdSpec | undefined, next: EtcdSpec): Access {
     };
   const changes = old?.tls && diffSpecs(old, next);
   const isDue = changes?.some((change) => isIssuerChange(change) || isAdmissionChange(change)) ?? true;
-  const known = old ? [...gatewayWarnings(old), ...metricsWarnings(old), ...withoutUser(old)] : [];
+  // A stored spec may be older than the way in which the config is written now.
+  const before = old && { ...old, defaulted: next.defaulted };
+  const known = before ? [...gatewayWarnings(before), ...metricsWarnings(before), ...withoutUser(before)] : [];
   return {
     notes: isDue
       ? [`afterwards, port 2379 admits ${clientsOf(next, tls)}`, `afterwards, port 2380 admits ${peersOf(tls)}`]
       : [],
     warnings: [
-      ...(isDue ? sharedIssuerWarnings(next, tls) : []),
       ...(old?.tls ? [...renamedSecrets(old.tls, tls), ...lostPeerLimit(old, next)] : []),
       ...[...gatewayWarnings(next), ...metricsWarnings(next), ...withoutUser(next)].filter(
         (line) => !known.includes(line),
@@ -68,8 +69,12 @@ function lostPeerLimit({ tls: old }: EtcdSpec, next: EtcdSpec): string[] {
 }
 
 /** Settings that break clients that use HTTP instead of gRPC. */
-function gatewayWarnings({ tls, auth }: EtcdSpec): string[] {
+function gatewayWarnings({ tls, auth, defaulted }: EtcdSpec): string[] {
   const gateway = "etcd's HTTP gateway (/v3/..., which APISIX and Patroni use)";
+  if (tls?.client.allowedNames && defaulted?.includes("allowedNames"))
+    return [
+      `the issuer signs for others, so only the cluster's own certificates are admitted, and ${gateway} does not work. To change that, set ${keyName("tls.client.allowedNames")}. See docs/security.md`,
+    ];
   if (tls?.client.allowedNames)
     return [`with ${keyName("tls.client.allowedNames")}, ${gateway} does not work. See docs/security.md`];
   if (!auth?.enabled || tls?.client.auth !== "required" || tls.clients?.some(({ commonName }) => !commonName))
@@ -107,22 +112,6 @@ function clientsOf({ auth }: EtcdSpec, tls: TlsSpec): string {
 
 function peersOf(tls: TlsSpec): string {
   return tls.peer ? "only members" : `every certificate of ${signers(tls)}`;
-}
-
-function sharedIssuerWarnings({ auth, extraArgs }: EtcdSpec, tls: TlsSpec): string[] {
-  const refs = [tls.issuer?.issuerRef, ...ownCertificates(tls).map(({ issuerRef }) => issuerRef)];
-  const shared = refs.find((ref) => ref?.kind.includes("ClusterIssuer"));
-  const has = (pattern: RegExp): boolean => Object.keys(extraArgs).some((flag) => pattern.test(flag));
-  const open = [
-    ...(tls.client.allowedNames || auth?.enabled || has(/^client-cert-allowed-/)
-      ? []
-      : [keyName("tls.client.allowedNames")]),
-    ...(tls.peer || has(/^peer-cert-allowed-/) ? [] : [keyName("tls.peer.membersOnly")]),
-  ];
-  if (!shared || open.length === 0) return [];
-  return [
-    `every certificate of ${shared.kind} ${shared.name}, from any namespace, can read and change the data. Use ${keyName("tls.issuer")} with its own root, or set ${open.join(" and ")}. See docs/security.md`,
-  ];
 }
 
 /** Applications whose certificates name a user that is not in the config. */

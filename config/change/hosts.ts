@@ -127,7 +127,7 @@ function* combinationProblems(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigPro
   if (admits && ownMemberName(old) !== ownMemberName(next)) {
     const known = ownMemberName(old) === first ? "this name" : `its address ${ownMemberName(old)}`;
     const rule = `must begin with ${first}: with ${keyName(admits)}, the members know each other by ${known}`;
-    const off = old.tls?.peer ? "set that key to false" : "remove that key";
+    const off = old.tls?.peer ? "set that key to false" : 'set that key to "any"';
     yield problem("hosts", undefined, rule, `Keep ${first} first, or ${off} in a separate update beforehand`);
   }
 }

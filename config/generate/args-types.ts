@@ -50,6 +50,8 @@ export function argsTypes(schema: SchemaNode, { name, description, prefix = "", 
     if (kubernetesType === "PodSpec")
       return `Omit<core.v1.PodSpec, ${scalarType({ enum: Object.keys(reservedPodFields()) })}>`;
     if (kubernetesType) return kubernetesType.includes(".") ? kubernetesType : `core.v1.${kubernetesType}`;
+    if (node.anyOf) return (node.anyOf as SchemaNode[]).map((each) => typeOf(each, path)).join(" | ");
+    if (node.const !== undefined) return JSON.stringify(node.const);
     if (node.properties) {
       const section = interfaceFor(node, path);
       // A section that also accepts text is shorthand for its first field.

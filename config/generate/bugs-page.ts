@@ -8,6 +8,7 @@ const CONDITIONS: Record<Condition, string> = {
   defragment: "defragmentation",
   "http-port": "`settings.httpPort`",
   crl: "`client-crl-file`",
+  "server-user": "a user of that name, which previews refuse",
   manual: "manual upgrades or recovery",
 };
 
@@ -79,6 +80,7 @@ function linksOf({ advisory, pulls = [] }: EtcdBug): string {
 function cell({ since, fixed }: EtcdBug, newest: string): string {
   const minor = minorOf(newest);
   const fix = fixed.find((each) => minorOf(each) === minor);
+  if (fix && !isAtLeast(newest, fix)) return `${fix} (not released)`;
   if (fix) return since && minorOf(since) === minor ? `${fix} (since ${since})` : fix;
   const isFixedLater = fixed.some((each) => isNewerMinor(minorOf(each), minor));
   return isFixedLater && (since === undefined || isAtLeast(newest, since)) ? "not fixed" : "-";

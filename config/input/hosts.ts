@@ -169,6 +169,11 @@ const peerOnHosts = section({
 
 const clientOnHosts = section({
   ...client.unwrap().out.shape,
+  allowedNames: client
+    .unwrap()
+    .out.shape.allowedNames.describe(
+      "Restricts port 2379 to the cluster's own certificates and certificates with one of these DNS names or IP addresses. `[]` allows only the cluster's own, and `any` every certificate from a trusted CA. A list disables etcd's HTTP gateway, and requires etcd 3.5.15 or later. Required with `certificates` or `caKey`. Default with `tls.ca`: `any`.",
+    ),
   auth: z
     .enum(["required", "verify", "none"])
     .prefault(DEFAULT_CLIENT.auth)

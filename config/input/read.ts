@@ -65,6 +65,7 @@ function problemsOf(issue: Issue, raw: unknown, schema: z.ZodType): ConfigProble
 
 function ruleAndFix(issue: Issue, value: unknown): [rule: string, fix: string] {
   if (issue.code === "custom") return [issue.message, String(issue.params?.fix)];
+  if (issue.code === "invalid_union") return [issue.message, "Write one of these, or leave the key out"];
   if (issue.code === "invalid_value") {
     const choices = issue.values.map(String);
     return [`must be one of ${choices.join(", ")}`, suggestion(String(value ?? ""), choices)];

@@ -47,6 +47,19 @@ const secrets = section({
   "metrics-exporter": secretOf("metrics exporter's").optional(),
 });
 
+const allowedName = text(
+  {
+    test: (v) => isDnsSubdomain(v.toLowerCase()) || canonicalIp(v) !== undefined,
+    rule: "must be a DNS name without `*`, or an IP address",
+    fix: "Write a name from the subject alternative names of the client's certificate. etcd cannot compare common names here",
+  },
+  {
+    test: (v) => v !== "any",
+    rule: "would admit only certificates with this DNS name",
+    fix: 'To admit every certificate, write `allowedNames: "any"`, without a list',
+  },
+);
+
 const client = section({
   auth: z
     .enum(["required", "none"])
@@ -59,16 +72,11 @@ const client = section({
     .describe(
       "Serves plaintext in addition to TLS on port 2379, so that clients can switch one at a time. Peer traffic still uses TLS. Set it when you add TLS, and remove it once all clients use TLS. To remove TLS, set it in a separate update first.",
     ),
-  allowedNames: list(
-    text({
-      test: (v) => isDnsSubdomain(v.toLowerCase()) || canonicalIp(v) !== undefined,
-      rule: "must be a DNS name without `*`, or an IP address",
-      fix: "Write a name from the subject alternative names of the client's certificate. etcd cannot compare common names here",
-    }),
-  )
+  allowedNames: z
+    .union([list(allowedName), z.literal("any")], { error: "must be a list of names, or `any`" })
     .optional()
     .describe(
-      "Restricts port 2379 to the cluster's own certificates and certificates with one of these DNS names or IP addresses. `[]` allows only the cluster's own. Disables etcd's HTTP gateway, and requires etcd 3.5.15 or later. Default: any certificate from a trusted CA.",
+      "Restricts port 2379 to the cluster's own certificates and certificates with one of these DNS names or IP addresses. `[]` allows only the cluster's own, and `any` every certificate from a trusted CA. A list disables etcd's HTTP gateway, and requires etcd 3.5.15 or later. Default: `any` if the CA belongs to the cluster or its namespace. Otherwise a new cluster gets `[]` where that can work, and any other must set the key.",
     ),
 });
 

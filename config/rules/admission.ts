@@ -7,11 +7,11 @@ import { isAtLeast } from "../versions";
 import { flagsBeside } from "./flags-beside";
 import { matches } from "./risky-flags";
 
-const MEMBERS_ONLY = "tls.peer.membersOnly";
-const ALLOWED_NAMES = "tls.client.allowedNames";
+export const MEMBERS_ONLY = "tls.peer.membersOnly";
+export const ALLOWED_NAMES = "tls.client.allowedNames";
 
 /** The first release whose flags accept more than one name. */
-const WITH_LISTS = "3.5.15";
+export const WITH_LISTS = "3.5.15";
 
 /** Rules for the keys that restrict access to the client and peer ports. */
 export function* admissionProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
@@ -24,7 +24,12 @@ export function* admissionProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   }
   if (!isAtLeast(spec.version, WITH_LISTS)) {
     const rule = `requires etcd ${WITH_LISTS} or later: older releases accept only one name`;
-    yield problem(ALLOWED_NAMES, allowedNames, rule, `Set ${keyName("version")} to ${WITH_LISTS} or later first`);
+    yield problem(
+      ALLOWED_NAMES,
+      allowedNames,
+      rule,
+      `Set it to "any" until an update has set ${keyName("version")} to ${WITH_LISTS} or later`,
+    );
   }
   yield* flagsBeside(spec, ["client-cert-allowed-hostname"], ALLOWED_NAMES, "Move its names there");
 }

@@ -1,6 +1,8 @@
 import { type ConfigProblem, joinPath, problem } from "../problems";
+import { certificateOf } from "../source";
 import type { EtcdSpec } from "../types";
 import { flagsBeside } from "./flags-beside";
+import { configuredUsers, gatewayActsAsServer, gatewayUserProblem } from "./gateway-user";
 import { repeated } from "./repeated";
 
 /** Whether updates manage etcd's users, or turn authentication on or off. */
@@ -13,6 +15,9 @@ export function* authProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   const { auth, tls } = spec;
   if (!auth) return;
   if (auth.jwt) yield* flagsBeside(spec, ["auth-token"], "auth.jwt", "Remove it");
+  const server = certificateOf(tls, "server")?.commonName;
+  if (server && gatewayActsAsServer(spec) && configuredUsers(spec).includes(server))
+    yield gatewayUserProblem(spec, server, false);
   const showsCertificates = tls?.client.auth === "required";
   const users = auth.users ?? [];
   yield* repeated("auth.users", "name", users, "Remove one of the two");

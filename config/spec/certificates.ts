@@ -76,9 +76,14 @@ export function tlsSpec(given: TlsInput, cluster: Identity, sans: (alias: Alias)
   };
 }
 
+/** Undefined: any name. */
+function namesIn(allowedNames: TlsInput["client"]["allowedNames"]): string[] | undefined {
+  return allowedNames === "any" ? undefined : allowedNames;
+}
+
 /** Lists the qualified client name, so that members admit it before certificates gain it and until they lose it. */
 function admittingOwnClients(tls: TlsInput, cluster: Identity): TlsInput {
-  const { allowedNames } = tls.client;
+  const allowedNames = namesIn(tls.client.allowedNames);
   if (!tls.qualifiedNamesOnly || !allowedNames) return tls;
   return { ...tls, client: { ...tls.client, allowedNames: [...allowedNames, qualifiedClientName(cluster)] } };
 }
@@ -107,7 +112,7 @@ export function admissionSpec({
   peer,
   issuer,
 }: Pick<TlsInput, "client" | "peer" | "issuer">): Pick<TlsSpec, "client" | "peer"> {
-  const names = allowedNames?.map((name) => canonicalIp(name) ?? name.toLowerCase());
+  const names = namesIn(allowedNames)?.map((name) => canonicalIp(name) ?? name.toLowerCase());
   return {
     client: { ...client, ...(names && { allowedNames: unique(names).sort() }) },
     ...((peer?.membersOnly ?? issuer !== undefined) && { peer: { membersOnly: true } }),
@@ -177,7 +182,7 @@ function certificateSpec<A extends LeafAlias>(
   // On the metrics port, etcd rejects a certificate with DNS names unless one of them resolves to the caller's address.
   const isQualified = tls.qualifiedNamesOnly && (role !== "metrics-exporter" || commonName === "");
   // Applications always get the name, so that restricting names later needs no new certificate.
-  const isNamed = role !== alias || (isClient && (tls.client.allowedNames !== undefined || isQualified));
+  const isNamed = role !== alias || (isClient && (namesIn(tls.client.allowedNames) !== undefined || isQualified));
   const clientName = tls.qualifiedNamesOnly ? qualifiedClientName(cluster) : ownClientName(cluster);
   const required = [...sans.dnsNames, ...(isNamed ? [clientName] : [])];
   const source = certificateSource(tls);

@@ -4,6 +4,7 @@ import { type ClusterConfig, DEFAULT_SERVICE_TYPE, DEFAULT_VERSION, schemas } fr
 import { conformed } from "../kubernetes";
 import { type ConfigProblem, refuse } from "../problems";
 import {
+  admitsOnlyOwnByDefault,
   clusterProblems,
   exposureWarnings,
   isBuiltInNamespace,
@@ -24,7 +25,7 @@ import type {
 } from "../types";
 import { backupSpec } from "./backup";
 import { tlsSpec } from "./certificates";
-import { defaultedKeys, withClusterDefaults, withPeerDefault } from "./defaults";
+import { defaultedKeys, withClusterDefaults, withOwnClientsOnly, withPeerDefault } from "./defaults";
 import { withoutUnknownValues } from "./fields";
 import { finishSpec } from "./finish";
 import { kubernetesSans, qualifiedSans } from "./sans";
@@ -49,7 +50,9 @@ export function parseSpec(raw: Record<string, unknown>): ParsedConfig {
   const given = readConfig(clusterConfig, raw);
   const config = withClusterDefaults(given);
   if (config.tls) refuse(sourceProblems(config.tls));
-  const spec = clusterSpec(config, defaultedKeys(given));
+  const defaulted = defaultedKeys(given);
+  const open = clusterSpec(config, defaulted);
+  const spec = admitsOnlyOwnByDefault(open) ? clusterSpec(withOwnClientsOnly(config), defaulted) : open;
   refuse(withoutUnknownValues(clusterProblems(config, spec), spec));
   return {
     spec,

@@ -19,7 +19,7 @@ const OVER_ZONES = {
   nodeTaintsPolicy: "Honor",
 };
 
-/** The config with its defaults, except for `withPeerDefault`. */
+/** The config with its defaults, except for `withPeerDefault` and `withOwnClientsOnly`. */
 export function withClusterDefaults(config: ClusterConfig): ClusterConfig {
   const { service, pod, tls, storage } = config;
   const quota = lacksQuota(config) ? fittingQuota(storage.size) : undefined;
@@ -45,6 +45,7 @@ export function defaultedKeys(config: Config): DefaultedKey[] {
     ...(lacksRetention(config) ? (["retention"] as const) : []),
     ...(lacksQuota(config) ? (["quota"] as const) : []),
     ...(config.tls && config.tls.peer?.membersOnly === undefined ? (["membersOnly"] as const) : []),
+    ...(config.tls && config.tls.client.allowedNames === undefined ? (["allowedNames"] as const) : []),
   ];
 }
 
@@ -80,6 +81,11 @@ export function withDefaultQuota(spec: EtcdSpec, quota: string | undefined): Etc
 export function withKeptQuota(spec: EtcdSpec, running: EtcdSpec | undefined): EtcdSpec {
   const quota = running?.settings?.quota;
   return quota !== undefined && quota !== defaultQuota(running!) ? spec : withDefaultQuota(spec, quota);
+}
+
+/** The config with `tls.client.allowedNames: []`. The certificates depend on it, so the spec has to be made again. */
+export function withOwnClientsOnly(config: ClusterConfig): ClusterConfig {
+  return { ...config, tls: config.tls && { ...config.tls, client: { ...config.tls.client, allowedNames: [] } } };
 }
 
 type Application = NonNullable<TlsInput["clients"]>[number];

@@ -5,6 +5,7 @@ import { edited } from "./arguments-block";
 import { argumentAt, type Candidate, type Comparison, type Difference, type Program, placeOf } from "./difference";
 import { flags, impossibleMix, variables } from "./flags";
 import * as installation from "./installation";
+import { strangers } from "./strangers";
 import * as tls from "./tls";
 import { unitSettings } from "./unit-settings";
 
@@ -34,6 +35,7 @@ const COMPARISONS: Comparison[] = [
   tls.addedCas,
   tls.peerCas,
   flags,
+  strangers,
   variables,
   unitSettings,
 ];

@@ -15,6 +15,7 @@ export { explainFailure } from "./explain";
 export { assertSecuredFirst } from "./exposure";
 export { awaitSharedFields, otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
 export { keepForeignFields } from "./foreign-fields";
+export { assertServerIsNoUser } from "./gateway-user";
 export { assertHistoryKept, historyProblems } from "./history";
 export { issuerInUseProblems, type NamedIssuer } from "./issuer-users";
 export { nearOutages } from "./near-outages";
@@ -54,6 +55,7 @@ export { awaitPrerequisites, checkPrerequisites, isNeededLater, missingPrerequis
 export { checkReplacement } from "./replacement";
 export { checkRestoreSource } from "./snapshot-place";
 export { spreadNotes } from "./spread";
+export { assertNoStrangers } from "./strangers";
 export { assertCorrectContext, deletedWorkloadNote, findTraces, isGone, wrongContextProblem } from "./traces";
 export {
   holdsUntil,

@@ -10,7 +10,7 @@ import {
   terms,
 } from "../../config";
 import { claimSecret, secretsOf } from "../certificates";
-import { ownIssuerProblems } from "../checks";
+import { assertNoStrangers, ownIssuerProblems } from "../checks";
 import { Cluster, early, type KubeCluster, refuse } from "../cluster";
 import { tolerate } from "../ports";
 import { type PlanSummary, reportUsers, reportUsersOfConfig, UNKNOWN_USER_STEPS } from "../summary";
@@ -63,6 +63,7 @@ export async function previewUpdate(given: DriverPorts, request: PreviewRequest)
   const [rebuild] = await Promise.all([
     findRebuild(cluster, request, fresh),
     assertOwnNames(cluster, request.state.finished),
+    assertNoStrangers(cluster, request.state.finished),
   ]);
   if (!rebuild) return previewRunning(cluster, request);
   const asNew = rebuilding(request, rebuild);

@@ -38,6 +38,8 @@ export interface HostsRequest extends HostsClaim, HandedTls, Pick<UpdateRequest,
   acceptChanges?: string[] | undefined;
   /** Whether an existing CA signs the certificates. */
   hasCaKey?: boolean | undefined;
+  /** Whether the CA is not that of `tls.ca`, and so may sign for others. */
+  isCaSupplied?: boolean | undefined;
 }
 
 /** The input of the actions that do on hosts what Kubernetes or Pulumi would otherwise do. */

@@ -4,10 +4,14 @@ import { Code } from "../adoption";
 import { denialProblems } from "../checks";
 import { CALL_DEADLINE_MS, type Observation, ROOT, showsCertificates } from "../cluster";
 import { type AdoptionProblem, type HostsPorts, tolerate } from "../ports";
-import { certificatesOf } from "../x509";
+import { commonNameOf } from "../x509";
 import type { HostsRequest } from "./actions";
 
 const PASSWORD = new Code('new pulumi.Config().requireSecret("rootPassword")');
+
+/** The gateway lets clients without a user act as the one that the server certificate names. */
+const GATEWAY_OFF =
+  "Restart the members one at a time with --enable-grpc-gateway=false, or HTTP clients could act as the following user";
 
 /**
  * With authentication, an adoption signs in as root, or presents certificates that name a user with the root role: first a
@@ -25,7 +29,7 @@ export async function userProblems(
   const shown = commonNameOf(address?.credentials?.certificate);
   if (denials.length > 0) {
     const other = shown
-      ? `. If root has no password, leave rootPassword out, and ${grant(shown)}. You can delete that user after the adoption`
+      ? `. If root has no password, leave rootPassword out. ${GATEWAY_OFF}, and then ${grant(shown)}. Delete that user after the adoption`
       : "";
     const edits: AdoptionProblem["edits"] = cluster.signsIn ? [] : [[["rootPassword"], PASSWORD]];
     return denials.map((problem) => ({ ...problem, fix: problem.fix + other, edits }));
@@ -37,7 +41,8 @@ export async function userProblems(
   if (!accounts?.on || (coming !== undefined && accounts.users[coming]?.includes(ROOT))) return [];
   const rule = "must name a user with the root role, because etcd's authentication is on and there is no rootPassword";
   if (given) {
-    const fix = `Pass a certificate for ${ROOT}${coming ? `, or ${grant(coming)}` : ""}`;
+    const isGrantable = coming !== undefined && coming !== commonNameOf(request.leaves.server?.certificate);
+    const fix = `Pass a certificate for ${ROOT}${isGrantable ? `, or ${grant(coming)}` : ""}`;
     return [codedProblem("ETCD_AUTH_FAILED", "certificates.client", coming, rule, fix)];
   }
   const problem = codedProblem(
@@ -52,8 +57,4 @@ export async function userProblems(
 
 function grant(user: string): string {
   return `run \`etcdctl user add ${quote(user)} --no-password; etcdctl user grant-role ${quote(user)} ${ROOT}\``;
-}
-
-function commonNameOf(certificate = ""): string | undefined {
-  return [certificatesOf(certificate)[0]?.toLegacyObject().subject?.CN ?? []].flat().at(-1);
 }

@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../config";
 import { trustRevision } from "../../manifests";
 import type { UpdateRequest } from "../action";
-import { assertPermissions } from "../checks";
+import { assertNoStrangers, assertPermissions, assertServerIsNoUser } from "../checks";
 import { Cluster, early, FatalError, hasKubernetes, type KubeCluster, type UpdateRecord } from "../cluster";
 import { removeAccess } from "../operations/remove-access";
 import type { KubePorts } from "../ports";
@@ -58,13 +58,17 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
   const cluster = new Cluster(ports, spec);
   const begun = early(planAhead(ports, request, request.previous));
   const outages = early(toleratedOutages(cluster));
+  const strangers = early(assertNoStrangers(cluster, request.previous));
   await assertPermissions(cluster);
+  await strangers;
   await assertGivenSecrets(cluster, request.previous);
   const { planner, attempt } = await begun;
   const { previous } = planner;
   const { observation, bundle } = await planner.live();
   if (hasKubernetes(observation)) await warnWithoutQuorum(observation, previous);
+  const gatewayUser = early(assertServerIsNoUser(observation, previous));
   await planner.check(checkMembers);
+  await gatewayUser;
   const finalCas = await beforeCertificates(planner);
   const [lockouts, { lockout, work }] = await Promise.all([
     findLockouts(planner, finalCas),

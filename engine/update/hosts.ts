@@ -1,6 +1,14 @@
-import { diffSpecs, type EtcdSpec, fixedProblems, type OperationKind, withoutCode } from "../../config";
+import {
+  diffSpecs,
+  type EtcdSpec,
+  fixedProblems,
+  type OperationKind,
+  SUPPLIED_CA,
+  strangerProblems,
+  withoutCode,
+} from "../../config";
 import type { Action, Update } from "../action";
-import { historyProblems } from "../checks";
+import { assertServerIsNoUser, historyProblems } from "../checks";
 import { Cluster, Journal, refuse, withLease } from "../cluster";
 import {
   afterMembershipChange,
@@ -39,7 +47,7 @@ import {
 import type { PlanStep } from "../plan";
 import type { HostsPorts } from "../ports";
 import { DESTRUCTIVE } from "../requests";
-import { anchorsOf, certificatesOf, type Trust } from "../x509";
+import { anchorsOf, certificatesOf, commonNameOf, type Trust } from "../x509";
 import { mentionOutage } from "./checks";
 import { Execution } from "./execution";
 import { withLockouts } from "./findings";
@@ -161,6 +169,10 @@ export async function previewHosts(
   await assertHostsAnswer(ports, earlier !== undefined);
   const { notes, warnings = [] } = await checkHosts(ports, { ...request, spec }, isEarly);
   refuse(faults);
+  if (request.isCaSupplied) {
+    const before = earlier && { names: earlier.spec.tls?.client.allowedNames };
+    refuse(strangerProblems(spec, SUPPLIED_CA, before).map(withoutCode));
+  }
   refuse(await toolProblems(cluster));
   const presence = await readPresence(ports, { ...request, spec }, earlier?.spec);
   const planner = new Planner(cluster, { spec, owner: request.owner }, previousOf(presence, earlier));
@@ -175,6 +187,12 @@ export async function previewHosts(
   if (!isEarly && presence.start === "continue") planner.add({ warnings: await keptOldCa(cluster, request) });
   const work = { cluster, request: held.request, presence, isEarly };
   const preview = await previewOf(planner, () => hostsSequence(planner, work));
+  if (presence.start === "continue") {
+    const { ownServer, leaves } = request;
+    const commonName = ownServer?.commonName ?? (isEarly ? undefined : commonNameOf(leaves.server?.certificate));
+    const server = { commonName, isSupplied: !ownServer };
+    await assertServerIsNoUser((await planner.live()).observation, undefined, server);
+  }
   const steps = planner.parts.flatMap((part) => part.steps ?? []);
   // A member that is down comes back first. The trial before its next restart then refuses the unit.
   if (steps.some(startsMember) && !steps.some(({ kind }) => kind === "put-back")) refuse(await unitProblems(cluster));

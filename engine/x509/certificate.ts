@@ -75,3 +75,8 @@ export const readProfile: (certificate: X509Certificate) => CertificateProfile =
   ({ fingerprint256 }) => fingerprint256,
   profileOf,
 );
+
+/** The common name of the first certificate (PEM), which etcd takes as the user. */
+export function commonNameOf(certificate = ""): string | undefined {
+  return [certificatesOf(certificate)[0]?.toLegacyObject().subject?.CN ?? []].flat().at(-1);
+}

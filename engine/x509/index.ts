@@ -1,7 +1,16 @@
 export { unadmitted } from "./admitted";
 export { hasRootOf, MAX_CA_NAMES_BYTES, orderedFor, oversizedCaNames, sameSubjectCas } from "./anchors";
 export { certificatesBeyond, inOneLine, subjectsBeyond, union, unionOfKnown, withoutExpired } from "./cas";
-export { anchorsOf, certificatesOf, chainsTo, issued, matchesKey, readProfile, subjectAltNames } from "./certificate";
+export {
+  anchorsOf,
+  certificatesOf,
+  chainsTo,
+  commonNameOf,
+  issued,
+  matchesKey,
+  readProfile,
+  subjectAltNames,
+} from "./certificate";
 export { type ChainTerms, chainFault, isAccepted, lackingPurposes, type Purpose, purposesOf } from "./chain";
 export { refusedName } from "./name-constraints";
 export { askedOffer, coversName, type Offer, offerOf } from "./offer";

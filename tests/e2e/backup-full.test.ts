@@ -1,4 +1,5 @@
 import { CLUSTER, describeOnCluster, eventually, onScenario, type Scenario } from "./harness";
+import { ANY_NAME } from "./harness/certificates/issuers";
 import { environment } from "./harness/cluster/environment";
 import { withoutShell } from "./harness/cluster/run-pod";
 import { cronJobOf, SNAPSHOT_MS, snapshotsOf, takeSnapshot } from "./harness/operations/snapshots";
@@ -37,7 +38,7 @@ function describeBackups() {
       const { stack } = current();
       await stack.set({ "etcd:backup.schedule": "* * * * *" });
       const issuer = await current().clusterIssuer("other");
-      const ref = { "etcd:tls.issuerRef.kind": "ClusterIssuer", "etcd:tls.issuerRef.name": issuer };
+      const ref = { "etcd:tls.issuerRef.kind": "ClusterIssuer", "etcd:tls.issuerRef.name": issuer, ...ANY_NAME };
       const before = await uidsOf(current());
       await stack.set({ ...ref, "etcd:backup.before": "true" });
       expect((await stack.preview()).stdout).toContain("take a snapshot before the first restart");

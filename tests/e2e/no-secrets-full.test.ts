@@ -207,7 +207,9 @@ function onHosts(): void {
     authority = new TestAuthority("given");
     run = await Run.of(ON_HOSTS);
     run.secrets.push(textSecret("the SSH key", readFileSync(hosts.hosts[0]!.clientKeyFile, "utf8")));
-    run.give(hosts.config({ tls: {}, ca: authority.ca, certificates: certificates() }));
+    run.give(
+      hosts.config({ tls: { client: { allowedNames: "any" } }, ca: authority.ca, certificates: certificates() }),
+    );
   }, STEP_MS);
   afterAll(async () => {
     await hosts?.remove();

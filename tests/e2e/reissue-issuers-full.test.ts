@@ -1,6 +1,7 @@
 import { describeChange, describeOnCluster, eventually, OVER_TLS, onScenario, type Scenario } from "./harness";
 import { ALIASES, readLeaf, readSerials } from "./harness/certificates/certificates";
 import {
+  ANY_NAME,
   breakIssuer,
   caOf,
   issuerSettings,
@@ -22,7 +23,7 @@ describeOnCluster("another issuer of the same CA, a renewed CA, and an intermedi
     const sameAsA = await scenario.clusterIssuer("same", (_, name) =>
       makeClusterIssuerOf(kube, namespace, issuerName, name),
     );
-    await scenario.stack.set(issuerSettings("ClusterIssuer", sameAsA));
+    await scenario.stack.set({ ...issuerSettings("ClusterIssuer", sameAsA), ...ANY_NAME });
   });
 
   step("created with TLS", () => current().stack.up({ skipPreview: true }));

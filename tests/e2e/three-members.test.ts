@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describeChange, describeCreation, describeOnCluster, isRelease, OVER_TLS, onScenario } from "./harness";
-import { caOf, issuerSettings } from "./harness/certificates/issuers";
+import { ANY_NAME, caOf, issuerSettings } from "./harness/certificates/issuers";
 import { behindDnsCache } from "./harness/cluster/dns-cache";
 import { CA_RESTARTS } from "./harness/program/step-pattern";
 import { documentLog, documentTimeline } from "./harness/reports/logs";
@@ -37,7 +37,7 @@ describeOnCluster("three members", () => {
   describeChange("another issuer, with another CA, behind a DNS cache of 30 s", step, current, {
     ...OVER_TLS,
     name: "issuer",
-    edit: ({ stack }) => stack.set(issuerSettings("ClusterIssuer", issuerB)),
+    edit: ({ stack }) => stack.set({ ...issuerSettings("ClusterIssuer", issuerB), ...ANY_NAME }),
     around: behindDnsCache,
     keepsStreams: true,
     passes: 2,
@@ -51,7 +51,7 @@ describeOnCluster("three members", () => {
       { kind: "drop-ca", subject: /^CN=\S+ etcd-ca/ },
       ...CA_RESTARTS,
     ],
-    says: ["port 2380 admits only members", "can read and change the data"],
+    says: ["port 2380 admits only members", "port 2379 admits every certificate of ClusterIssuer"],
   });
 
   if (process.env.UPDATE_DOCS) {

@@ -8,6 +8,7 @@ import { garbage } from "./world/owners";
 import { preview } from "./world/program";
 import { PromiseStory, promiseSchedule } from "./world/promise-story";
 import { outcomeOf, report } from "./world/search";
+import { ANY_NAME } from "./world/specs";
 
 async function live(schedule) {
   const story = new PromiseStory(schedule);
@@ -58,7 +59,9 @@ test("a Deployment is told of `restart`, and a pause with the same CA mentions n
   expect(warnings[0]).toContain("clients[].restart");
   const story = new PromiseStory({ ...sameCa, applications: [] });
   await story.until(tlsSpec(1));
-  const paused = await story.once(tlsSpec(1, { tls: { secrets: givenSpec(1, "a").tls.secrets, pauseCAChange: true } }));
+  const paused = await story.once(
+    tlsSpec(1, { tls: { secrets: givenSpec(1, "a").tls.secrets, ...ANY_NAME, pauseCAChange: true } }),
+  );
   expect(paused.warnings.join()).toContain("keeps the clients' previous Secrets");
 });
 

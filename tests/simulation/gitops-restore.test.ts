@@ -13,6 +13,7 @@ import {
   withSnapshot,
 } from "./world/gitops-loss";
 import { GITOPS_STRIDE } from "./world/killed";
+import { ANY_NAME } from "./world/specs";
 
 jest.setTimeout(120_000);
 
@@ -23,7 +24,10 @@ const SOURCES = {
   "tls.issuerRef": { ...PRODUCTION, tls: { issuerRef: { name: "ca-a", kind: "Issuer" } } },
   "tls.secrets": {
     ...PLAIN,
-    tls: { secrets: { server: "given-given-server", peer: "given-given-peer", client: "given-given-client" } },
+    tls: {
+      secrets: { server: "given-given-server", peer: "given-given-peer", client: "given-given-client" },
+      ...ANY_NAME,
+    },
   },
 };
 

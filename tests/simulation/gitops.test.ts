@@ -7,6 +7,7 @@ import { failureText } from "../../engine";
 import { killEverywhere, Scenario } from "./world";
 import { BASE, GitOpsStory } from "./world/gitops";
 import { GITOPS_STRIDE } from "./world/killed";
+import { ANY_NAME } from "./world/specs";
 
 // Each test runs several whole updates.
 jest.setTimeout(120_000);
@@ -15,7 +16,10 @@ const issuer = (name, more) => ({ tls: { issuerRef: { name, kind: "Issuer" }, ..
 const [A, B] = [issuer("ca-a"), issuer("ca-b")];
 const own = (generation, more) => ({ tls: { issuer: { generation }, clients: [{ name: "orders" }], ...more } });
 const given = {
-  tls: { secrets: { server: "given-given-server", peer: "given-given-peer", client: "given-given-client" } },
+  tls: {
+    secrets: { server: "given-given-server", peer: "given-given-peer", client: "given-given-client" },
+    ...ANY_NAME,
+  },
 };
 const QUOTA = { settings: { quota: "1Gi" } };
 

@@ -1,7 +1,7 @@
 import "./world/quick";
 import type { EtcdSpec } from "../../config";
 import { FatalError } from "../../engine/cluster/wait";
-import { plainSpec, Scenario, tlsSpec } from "./world";
+import { ANY_NAME, plainSpec, Scenario, tlsSpec } from "./world";
 import type { Habits } from "./world/habits";
 import { authority, type LeafWish } from "./world/leaves";
 import { BEGINNING } from "./world/timeline";
@@ -44,7 +44,8 @@ describe.each<[string, Habits]>([
     habits.gives === "no CA"
       ? ["ca-a", "ca-b"].map((name) => ({ pem: authority(name, 0, BEGINNING).certificate }))
       : [];
-  const withIssuer = (ref: object, more: object = {}) => tlsSpec(3, { tls: { issuerRef: ref, trustedCAs, ...more } });
+  const withIssuer = (ref: object, more: object = {}) =>
+    tlsSpec(3, { tls: { issuerRef: ref, trustedCAs, ...ANY_NAME, ...more } });
 
   const changesLifetimes = habits.atMostHours ?? habits.atLeastHours ?? habits.datesBackHours;
   if (changesLifetimes)
@@ -70,7 +71,7 @@ describe.each<[string, Habits]>([
 });
 
 describe("an issuer that is strict", () => {
-  const spec = tlsSpec();
+  const spec = tlsSpec(3, { tls: { issuerRef, ...ANY_NAME } });
   const server = spec.tls!.certificates[0]!;
 
   test("is asked for what it will be asked for, under the same names and for the same time", async () => {

@@ -2,6 +2,7 @@ import "./world/quick";
 import { ALL, issuer, memory, Operator, RESTART } from "./advice/operator";
 import { needMemory } from "./world/mistakes";
 import { preview } from "./world/program";
+import { ANY_NAME } from "./world/specs";
 
 const OUTAGES = {
   "is not Ready": (issuers, name) => {
@@ -18,7 +19,7 @@ const OUTAGES = {
 
 async function running(config = {}, type = "vault") {
   const operator = new Operator(false);
-  await operator.begin({ ...issuer("ca-a"), ...memory("1Gi"), ...config });
+  await operator.begin({ ...memory("1Gi"), ...config, tls: { ...(config.tls ?? issuer("ca-a").tls), ...ANY_NAME } });
   const { issuers } = operator.world.certManager;
   issuers.get("Issuer/ca-a").type = type;
   const stop = (how = "is not Ready", name = "ca-a") => OUTAGES[how](issuers, `Issuer/${name}`);
@@ -109,7 +110,9 @@ test.each([
   ["one name less", { tls: { certificates: undefined } }],
   ["a new client", { tls: { clients: [{ name: "orders" }] } }],
 ])("%s is refused while the issuer is down, and the repair alone is accepted", async (_, edit) => {
-  const before = { tls: { ...issuer("ca-a").tls, certificates: [{ alias: "server", uris: ["spiffe://db"] }] } };
+  const before = {
+    tls: { ...issuer("ca-a").tls, ...ANY_NAME, certificates: [{ alias: "server", uris: ["spiffe://db"] }] },
+  };
   const { operator, stop } = await running(before);
   stop();
   needMemory(operator.world, ALL, "2Gi");

@@ -1,5 +1,6 @@
 import "./world/quick";
 import { CommandDriver, PulumiDriver, SUPPLIED } from "./world/drivers";
+import { ANY_NAME } from "./world/specs";
 
 jest.setTimeout(120_000);
 
@@ -33,13 +34,17 @@ describe.each([
 
   test("are refused in tls.secrets, and copies of only their data are accepted", async () => {
     const { driver, secrets } = await running();
-    await expectRefused(driver, { tls: { secrets: own } }, /Copy only its data .* into a Secret with another name/);
+    await expectRefused(
+      driver,
+      { tls: { secrets: own, ...ANY_NAME } },
+      /Copy only its data .* into a Secret with another name/,
+    );
     const copies = named("mine");
     for (const alias of ALIASES) {
       const { certificate, key, ca } = secrets.get(own[alias]);
       driver.world.certManager.giveSecret(copies[alias], { certificate, key, ca });
     }
-    await expectLasting(driver, { tls: { secrets: copies } });
+    await expectLasting(driver, { tls: { secrets: copies, ...ANY_NAME } });
   });
 
   test("are refused in tls.secrets without their labels, too", async () => {
@@ -48,7 +53,11 @@ describe.each([
       const { object, ...material } = secrets.get(name);
       secrets.set(name, { ...material, object: { ...object, metadata: { ...object.metadata, labels: {} } } });
     }
-    await expectRefused(driver, { tls: { secrets: own } }, /^etcd:tls.secrets.server .* an update may delete it/);
+    await expectRefused(
+      driver,
+      { tls: { secrets: own, ...ANY_NAME } },
+      /^etcd:tls.secrets.server .* an update may delete it/,
+    );
   });
 
   test("are accepted in tls.trustedCAs until the update would delete them, and their CA as PEM after that", async () => {

@@ -4,11 +4,15 @@ import { plainSpec, Scenario, tlsSpec } from "./world";
 import type { Habits } from "./world/habits";
 import { Authority } from "./world/pki";
 import { preview } from "./world/program";
+import { ANY_NAME } from "./world/specs";
 
 const DOMAIN = ".data.svc.cluster.local";
 const ON = { qualifiedNamesOnly: true };
 const from = (name: string, tls = {}, more = {}): EtcdSpec =>
-  tlsSpec(3, { tls: { issuerRef: { name, kind: "Issuer" }, clients: [{ name: "orders" }], ...tls }, ...more });
+  tlsSpec(3, {
+    tls: { issuerRef: { name, kind: "Issuer" }, clients: [{ name: "orders" }], ...ANY_NAME, ...tls },
+    ...more,
+  });
 
 const role: Habits["denies"] = ({ commonName = "", dnsNames = [], ipAddresses = [] }) => {
   const name = [commonName, ...dnsNames, ...ipAddresses].find((each) => !each.endsWith(DOMAIN) || each.includes("*"));

@@ -4,6 +4,7 @@ import { CA_A, CA_B } from "./world/client-story";
 import { QUICK_STRIDE } from "./world/killed";
 import { issue } from "./world/leaves";
 import { preview } from "./world/program";
+import { ANY_NAME } from "./world/specs";
 
 jest.setTimeout(120_000);
 
@@ -11,7 +12,7 @@ const SERVER_ONLY = { usages: ["serverAuth"] };
 const NO_MEMBERS = { omits: "db-pods" };
 const ALL = ["server", "peer", "client"];
 const specOf = (tls, replicas = 3) => tlsSpec(replicas, { tls });
-const GIVEN = { secrets: Object.fromEntries(ALL.map((alias) => [alias, `given-given-${alias}`])) };
+const GIVEN = { secrets: Object.fromEntries(ALL.map((alias) => [alias, `given-given-${alias}`])), ...ANY_NAME };
 
 /** The issuer changes its habits, and cert-manager renews these certificates. */
 async function afterRenewal(habits, aliases, spec = specOf(CA_A)) {

@@ -2,6 +2,7 @@ import "./world/quick";
 import * as fc from "fast-check";
 import { givenSpec, killEverywhere, plainSpec, Scenario, SIZE_FAULTS, schedule, tlsSpec } from "./world";
 import { searchParameters } from "./world/search";
+import { ANY_NAME } from "./world/specs";
 
 const service = { stablePeers: true, stableEndpoints: true };
 const plain = (replicas = 3) => plainSpec(replicas, { service });
@@ -189,7 +190,7 @@ describe("a network that does not allow it", () => {
 
 test("the preview refuses a given peer certificate without the names of the Services", async () => {
   const scenario = await Scenario.settled(givenSpec());
-  const spec = tls({ tls: { secrets: givenSpec().tls.secrets } });
+  const spec = tls({ tls: { secrets: givenSpec().tls.secrets, ...ANY_NAME } });
   await expect(scenario.once(spec)).rejects.toThrow("does not name db-0-peer.data.svc.cluster.local");
   await asPlanned(scenario, givenSpec());
 });

@@ -6,6 +6,7 @@ import { Stack } from "./world/data";
 import { QUICK_STRIDE } from "./world/killed";
 import { APP, JOB, JWT, PasswordStory, USERS, WEB } from "./world/password-story";
 import { OWNER, preview } from "./world/program";
+import { ANY_NAME } from "./world/specs";
 
 const RESTART = { rollout: { restart: "once" } };
 const WITH_JWT = { auth: { jwt: JWT } };
@@ -159,7 +160,7 @@ test.each([undefined, JWT])("a restore gives one warning (jwt: %j)", async (jwt)
 test("an issuer that hides its CA does not make the plan say that no client loses access", async () => {
   const story = await PasswordStory.begin();
   story.world.certManager.addIssuer("Issuer", "vault", { type: "vault" });
-  const tls = { issuerRef: { name: "vault", kind: "Issuer" } };
+  const tls = { issuerRef: { name: "vault", kind: "Issuer" }, ...ANY_NAME };
   await story.once(story.spec({ tls }));
   const { notes } = await previewOf(story, story.spec({ ...RESTART, tls: { ...tls, rotate: "1" } }));
   expect(notes).toContain("  more clients lose access if the issuer now signs with another CA");

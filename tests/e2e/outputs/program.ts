@@ -49,7 +49,7 @@ const secret = new k8s.core.v1.Secret("leaf", {
   metadata: { name: "leaf", namespace: home.metadata.name },
   stringData: { "tls.crt": leaf.certPem, "tls.key": key, "ca.crt": root.certPem, note: env.FATE ?? "" },
 }).metadata.name;
-new EtcdCluster("given", { ...common, name: "given", tls: { secrets: { server: secret, peer: secret, client: secret } } }, opts);
+new EtcdCluster("given", { ...common, name: "given", tls: { secrets: { server: secret, peer: secret, client: secret }, client: { allowedNames: "any" } } }, opts);
 
 const { issuerRef } = new EtcdIssuer("shared", { namespace: common.namespace, commonName: from("Shared CA") }, opts);
 new EtcdCluster("user", { ...common, name: "user", namespace: home.metadata.name, tls: { issuerRef } }, opts);

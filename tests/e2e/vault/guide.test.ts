@@ -99,6 +99,7 @@ describeOnCluster("three members with users, and the role of docs/vault.md", () 
       await addUsers(current());
       await current().stack.unset("etcd:tls.client");
       await current().stack.set({
+        "etcd:tls.client.allowedNames": "any",
         "etcd:tls.clients[0].name": BY_CERTIFICATE,
         "etcd:tls.certificates[0].alias": "metrics-exporter",
         "etcd:monitoring.tls": "true",

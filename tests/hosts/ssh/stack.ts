@@ -98,7 +98,11 @@ export class HostsStack {
 
   private inputs(changes) {
     const args = { hosts: this.hostList(), ...this.args, ...changes };
-    const { spec, access } = parseHosts({ ...args, rollout: { stepTimeout: "60s", ...args.rollout } }, ["server"]);
+    const client = { allowedNames: "any", ...args.tls?.client };
+    const { spec, access } = parseHosts(
+      { ...args, tls: args.tls && { ...args.tls, client }, rollout: { stepTimeout: "60s", ...args.rollout } },
+      ["server"],
+    );
     const { certificate, key } = this.leafFor(spec.hosts);
     const tls = spec.tls ? { ca: this.authority.ca, leaves: { server: { certificate, key } } } : { leaves: {} };
     return { spec, access, owner: this.owner, resourceUrn: "HostRollout::etcd", ...tls };

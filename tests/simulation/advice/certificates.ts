@@ -1,5 +1,5 @@
 import { MISTAKES, needMemory } from "../world/mistakes";
-import { givenSpec } from "../world/specs";
+import { ANY_NAME, givenSpec } from "../world/specs";
 import { quota, raiseAlarm } from "./data";
 import { ALL, type Edit, issuer, memory, type Operator, RESTART, type Stories } from "./operator";
 
@@ -24,7 +24,7 @@ async function expired(operator: Operator, config: Edit = {}): Promise<void> {
 
 /** Nobody has written the given Secrets for so many days. */
 async function unrenewed(operator: Operator, days: number): Promise<void> {
-  await operator.begin({ tls: { issuerRef: undefined, secrets: givenSpec().tls.secrets } });
+  await operator.begin({ tls: { issuerRef: undefined, secrets: givenSpec().tls.secrets, ...ANY_NAME } });
   const { secrets } = operator.world.certManager;
   const given = [...secrets].filter(([name]) => name.startsWith("given"));
   operator.world.passTime(days);
@@ -75,7 +75,7 @@ export const CERTIFICATES: Stories = {
         "another issuer": issuer("ca-b"),
         "tls.ca": OWN_CA,
         "no TLS": { tls: undefined },
-        "given Secrets": { tls: { issuerRef: undefined, secrets: givenSpec().tls.secrets } },
+        "given Secrets": { tls: { issuerRef: undefined, secrets: givenSpec().tls.secrets, ...ANY_NAME } },
       }).map(([how, edit]) => [
         `all certificates have expired, and the config changes to ${how}`,
         async (operator: Operator) => {
@@ -96,7 +96,7 @@ export const CERTIFICATES: Stories = {
     async "an issuer gives no CA, and another is named"(operator) {
       await operator.begin({ tls: undefined });
       Object.assign(issuerOf(operator, "ca-b"), { type: "vault", habits: { gives: "no CA" } });
-      await operator.fails(issuer("ca-b"));
+      await operator.fails({ tls: { ...issuer("ca-b").tls, ...ANY_NAME } });
       await operator.succeeds(issuer("ca-a"));
     },
     async "given certificates have expired, and tls.ca takes their place"(operator) {

@@ -6,7 +6,7 @@ import type { Habits } from "./habits";
 import type { UpdateResult } from "./program";
 import { Scenario } from "./scenario";
 import { durations } from "./schedule";
-import { givenSpec, tlsSpec } from "./specs";
+import { ANY_NAME, givenSpec, tlsSpec } from "./specs";
 
 type Tls = Record<string, unknown>;
 
@@ -22,7 +22,7 @@ interface Transition {
 
 export const CA_A: Tls = { issuerRef: { name: "ca-a", kind: "Issuer" } };
 export const CA_B: Tls = { issuerRef: { name: "ca-b", kind: "Issuer" } };
-const given = (ca: string): Tls => ({ secrets: givenSpec(3, ca).tls!.secrets });
+const given = (ca: string): Tls => ({ secrets: givenSpec(3, ca).tls!.secrets, ...ANY_NAME });
 
 function renewCa({ world: { certManager } }: Scenario, keepsKey: boolean): void {
   const issuer = certManager.issuers.get("Issuer/ca-a")!;

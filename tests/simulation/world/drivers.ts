@@ -6,6 +6,7 @@ import { authority, issue } from "./leaves";
 import { preview, upWithoutPreview } from "./program";
 import { Deployment, DynamicState } from "./pulumi";
 import { Scenario } from "./scenario";
+import { ANY_NAME } from "./specs";
 import { BEGINNING } from "./timeline";
 
 /*
@@ -19,17 +20,28 @@ const VERSION = { version: "3.7.5" };
 const BASE = { ...COMMON, ...VERSION };
 
 export const DAY_MS = 86_400_000;
-export const SUPPLIED = { secrets: { server: "given-x-server", peer: "given-x-peer", client: "given-x-client" } };
+export const SUPPLIED = {
+  secrets: { server: "given-x-server", peer: "given-x-peer", client: "given-x-client" },
+  ...ANY_NAME,
+};
 
 let serial = 1000;
 
 /** Certificates for the names of `spec`. Their age and lifetime, and the age of their one-year CA, are in days. */
-function certificatesFor(spec, { ca = "corp", caAge = 100, age = 0, lifetime = 90, usages, intermediateEnds }) {
+function certificatesFor(
+  spec,
+  { ca = "corp", caAge = 100, age = 0, lifetime = 90, usages, intermediateEnds, serverName = "db" },
+) {
   const signer = authority(ca, 0, BEGINNING - caAge * DAY_MS);
   const signsWith =
     intermediateEnds && signer.intermediate("below", { notAfter: new Date(BEGINNING + intermediateEnds * DAY_MS) });
   const leaves = spec.tls.certificates.map(({ alias, dnsNames, ipAddresses }) => {
-    const wish = { commonName: "root", dnsNames, ipAddresses, duration: `${lifetime * 24}h` };
+    const wish = {
+      commonName: alias === "server" ? serverName : "root",
+      dnsNames,
+      ipAddresses,
+      duration: `${lifetime * 24}h`,
+    };
     return [alias, issue(signer, wish, serial++, BEGINNING - age * DAY_MS, { usages, signsWith })];
   });
   return { ca: signer.certificate, leaves: Object.fromEntries(leaves) };
@@ -129,7 +141,10 @@ export class HostsDriver {
 
   specOf({ tls, backup, ...config }) {
     const { namespace: _, ...base } = BASE;
-    const more = { ...(tls && { tls: {} }), ...(backup && { backup: { ...backup, directory: "/backups" } }) };
+    const more = {
+      ...(tls && { tls: { client: tls.client } }),
+      ...(backup && { backup: { ...backup, directory: "/backups" } }),
+    };
     return parseHosts({ ...base, hosts: this.hosts, ...config, ...more }, ["server", "peer", "client"]).spec;
   }
 

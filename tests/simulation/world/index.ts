@@ -10,6 +10,6 @@ export { Scenario } from "./scenario";
 export { type Change, durations, type Move, type Schedule, schedule, type Versions } from "./schedule";
 export { liveThrough, search } from "./search";
 export { resize, SIZE_FAULTS, type SizeSchedule, sizeSchedule } from "./sizes";
-export { givenSpec, ownCaSpec, plainSpec, tlsSpec } from "./specs";
+export { ANY_NAME, givenSpec, ownCaSpec, plainSpec, tlsSpec } from "./specs";
 export { Tally } from "./tally";
 export { World, type WorldOptions } from "./world";

@@ -10,9 +10,9 @@ import { issue } from "./leaves";
 import { type PreviewResult, preview } from "./program";
 import { follow, type Remedy, type Tls } from "./remedies";
 import { Scenario } from "./scenario";
-import { givenSpec, plainSpec, tlsSpec } from "./specs";
+import { ANY_NAME, givenSpec, plainSpec, tlsSpec } from "./specs";
 
-const given = (ca: string): Tls => ({ secrets: givenSpec(1, ca).tls!.secrets });
+const given = (ca: string): Tls => ({ secrets: givenSpec(1, ca).tls!.secrets, ...ANY_NAME });
 
 /** Those that end in "a" have the same CA. */
 const SOURCES = {

@@ -3,6 +3,9 @@ import { frozen } from "./frozen";
 
 const BASE = { name: "db", namespace: "data", rollout: { stepTimeout: "2m" } };
 
+/** Keys of `tls` for a CA that may sign for others, in a test that is not about who is admitted. */
+export const ANY_NAME = { client: { allowedNames: "any" } };
+
 const known = new Map<string, EtcdSpec>();
 
 /** Parsing takes longer than a simulated walk. All callers share one that nobody can change. */
@@ -34,7 +37,7 @@ export function ownIssuerSpec(replicas = 3, tls: Record<string, unknown> = {}): 
 
 /** On Secrets that somebody else maintains, whose leaves are of that CA. */
 export function givenSpec(replicas = 3, ca = "given"): EtcdSpec {
-  return tlsSpec(replicas, { tls: { secrets: givenNames(ca) } });
+  return tlsSpec(replicas, { tls: { secrets: givenNames(ca), ...ANY_NAME } });
 }
 
 /** What such Secrets are called. */

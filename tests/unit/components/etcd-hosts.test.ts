@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { EtcdHosts } from "../../../components";
 import { hostPrerequisites, hosts as provider } from "../../../components/providers";
 import { UNKNOWN } from "../../../components/providers/base";
+import { identity } from "../../../components/providers/identity";
 import { EngineReport } from "../../../components/providers/report";
 import { fromWire, toWire } from "../../../components/state/wire";
 import { parseHosts } from "../../../config";
@@ -259,4 +260,16 @@ describe("the provider", () => {
       expect(failures).toEqual([{ property: "", reason: expect.stringMatching(/^ETCD_HOST_UNREACHABLE: new: /) }]);
     });
   });
+});
+
+test("a supplied CA stops a new stack at its first resource, before user data can start a member", async () => {
+  const check = async (name, tls) => {
+    registered.length = 0;
+    const etcd = new EtcdHosts(name, { hosts, tls, ca: CA_A, certificates: { server } });
+    await resolved(etcd.members);
+    const { inputs } = registered.find(({ type }) => type.endsWith(":Identity"))!;
+    return identity.check(undefined, {}, { ...fromWire(inputs), dryRun: true }, {});
+  };
+  await expect(check("undecided", {})).rejects.toThrow(/tls\.client\.allowedNames: must be set/);
+  await expect(check("decided", { client: { allowedNames: "any" } })).resolves.toEqual(expect.any(Object));
 });

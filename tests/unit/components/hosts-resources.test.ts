@@ -49,7 +49,12 @@ const PLAIN: Record<string, EtcdHostsArgs> = {
     hosts,
     tls: { ca: { generation: 2 }, rotate: "1", certificates: [{ alias: "server", dnsNames: ["etcd.example.org"] }] },
   },
-  "with the program's certificates": { hosts, tls: { client: { auth: "none" } }, ca: CA_A, certificates: { server } },
+  "with the program's certificates": {
+    hosts,
+    tls: { client: { auth: "none", allowedNames: "any" } },
+    ca: CA_A,
+    certificates: { server },
+  },
 };
 
 async function declare(args: EtcdHostsArgs): Promise<Registered[]> {

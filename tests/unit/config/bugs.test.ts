@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { bugsOf, bugWarning, DEFAULT_VERSION, describeProblem, minorOf, parseHosts, parseSpec } from "../../../config";
-import { ETCD_BUGS, NEWEST_PATCHES } from "../../../config/bugs/table";
+import { ETCD_BUGS, GATEWAY_USER, NEWEST_PATCHES } from "../../../config/bugs/table";
 import { bugsPage } from "../../../config/generate/bugs-page";
 import { isAtLeast, isSupported } from "../../../config/versions";
 
@@ -27,6 +27,9 @@ const RELEASES = NEWEST_PATCHES.flatMap((newest) =>
   Array.from({ length: Number(newest.split(".")[2]) + 1 }, (_, patch) => `${minorOf(newest)}.${patch}`),
 ).filter(isSupported);
 
+/** Only a bug that is refused may name these, because a warning would advise a release that does not exist. */
+const NEXT_PATCHES = NEWEST_PATCHES.map((newest) => newest.replace(/\d+$/, (patch) => String(Number(patch) + 1)));
+
 describe("the table", () => {
   test("ends at the releases that the tests build, and new clusters get the last one", () => {
     const built = ["etcd-3.5", "etcd-3.6", "etcd"].map(
@@ -38,7 +41,9 @@ describe("the table", () => {
   });
 
   test.each(Object.values(ETCD_BUGS).flat())("has known releases for: $effect", ({ fixed, since }) => {
-    expect(RELEASES).toEqual(expect.arrayContaining([...fixed, ...(since ? [since] : [])]));
+    expect(fixed === GATEWAY_USER.fixed ? NEXT_PATCHES : RELEASES).toEqual(
+      expect.arrayContaining([...fixed, ...(since ? [since] : [])]),
+    );
     expect(new Set(fixed.map(minorOf)).size).toBe(fixed.length);
     if (since) expect(fixed.filter((fix) => isAtLeast(since, fix))).toEqual([]);
   });

@@ -46,7 +46,10 @@ test("the defaults equal these keys", () => {
     pod: { liveness: "process", topologySpreadConstraints: ZONES },
     tls: { issuerRef, peer: { membersOnly: true }, clients: [{ name: "orders", privateKey: { encoding: "PKCS8" } }] },
   });
-  expect(specOf({ tls: application })).toEqual({ ...written, defaulted: ["retention", "quota", "membersOnly"] });
+  expect(specOf({ tls: application })).toEqual({
+    ...written,
+    defaulted: ["retention", "quota", "membersOnly", "allowedNames"],
+  });
 });
 
 test("`defaults: 2` changes nothing, in a config or in a stored spec", () => {

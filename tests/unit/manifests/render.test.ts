@@ -92,7 +92,8 @@ describe("snapshots", () => {
       privateKey: { algorithm: "ECDSA" },
     };
     const certificates = [wishes, { alias: "metrics-exporter", issuerRef: { kind: "ClusterIssuer", name: "other" } }];
-    expect(renderCertificates(parseSpec({ tls: { issuerRef: { name: "ca" }, certificates } }).spec)).toMatchSnapshot();
+    const tls = { issuerRef: { name: "ca" }, certificates, client: { allowedNames: "any" } };
+    expect(renderCertificates(parseSpec({ tls }).spec)).toMatchSnapshot();
   });
 });
 

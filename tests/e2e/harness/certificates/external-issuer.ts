@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { LiveObject, ObjectSpec } from "../cluster/kube";
 import { eventually } from "../eventually";
 import type { Scenario } from "../scenario";
-import { condition } from "./issuers";
+import { ANY_NAME, condition } from "./issuers";
 import { openssl } from "./openssl";
 
 const API = "cert-manager.io/v1";
@@ -61,6 +61,7 @@ export class ExternalIssuer {
       "etcd:tls.issuerRef.apiGroup": GROUP,
       "etcd:tls.issuerRef.kind": KIND,
       "etcd:tls.issuerRef.name": NAME,
+      ...ANY_NAME,
     };
   }
 

@@ -1,6 +1,7 @@
 import { eventually } from "../eventually";
 import { CLUSTER, type Scenario } from "../scenario";
 import { ALIASES } from "./certificates";
+import { ANY_NAME } from "./issuers";
 
 /**
  * Has an issuer fill Secrets that the stack does not manage, and returns the stack config for `tls.secrets`. A second
@@ -24,7 +25,7 @@ export async function giveSecrets(scenario: Scenario, issuer: string): Promise<R
     });
   }
   for (const alias of ALIASES) await signedBy(scenario, given(alias), issuer);
-  return Object.fromEntries(ALIASES.map((alias) => [`etcd:tls.secrets.${alias}`, given(alias)]));
+  return { ...Object.fromEntries(ALIASES.map((alias) => [`etcd:tls.secrets.${alias}`, given(alias)])), ...ANY_NAME };
 }
 
 /** Name of such a Secret, and of the Certificate that fills it. */

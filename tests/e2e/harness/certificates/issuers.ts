@@ -27,6 +27,9 @@ export async function makeClusterIssuerOf(kube: Kube, namespace: string, issuer:
   await ready(kube, "ClusterIssuer", name);
 }
 
+/** Stack config for a CA that signs for others, in a test that is not about who is admitted. */
+export const ANY_NAME: Record<string, string> = { "etcd:tls.client.allowedNames": "any" };
+
 /** Stack config that selects an issuer for all certificates. */
 export function issuerSettings(kind: "Issuer" | "ClusterIssuer", name: string): Record<string, string> {
   return { "etcd:tls.issuerRef.kind": kind, "etcd:tls.issuerRef.name": name };

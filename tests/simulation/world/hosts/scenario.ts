@@ -14,6 +14,7 @@ import { checkCode } from "../failures";
 import { EngineKilled } from "../faults";
 import { Invariants } from "../invariants";
 import { authority, issue } from "../leaves";
+import { ANY_NAME } from "../specs";
 import type { Ending } from "../tally";
 import { BEGINNING } from "../timeline";
 import { type HostFault, HostFaults } from "./faults";
@@ -212,7 +213,7 @@ export class HostsScenario {
         recover,
         replace: hosts.some(({ name }) => this.replace?.startsWith(name)) ? this.replace : undefined,
       },
-      ...(ca && { tls: { pauseCAChange: goal.pause } }),
+      ...(ca && { tls: { pauseCAChange: goal.pause, ...ANY_NAME } }),
       ...(backup && {
         backup: {
           schedule: "@daily",

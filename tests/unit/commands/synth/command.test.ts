@@ -77,7 +77,8 @@ describe.each(stacks.filter((file) => !specOf(file).tls?.ca))("%s", (file) => {
 });
 
 test("the copies of given Secrets are named", async () => {
-  const { error } = await synth(stackFile("given", { tls: { secrets: { server: "a", peer: "b", client: "c" } } }));
+  const tls = { secrets: { server: "a", peer: "b", client: "c" }, client: { allowedNames: "any" } };
+  const { error } = await synth(stackFile("given", { tls }));
   expect(error).toMatch(/Not included: Secret etcd-peer-\S+ It needs tls.crt, tls.key and ca.crt of the Secret b\./);
 });
 

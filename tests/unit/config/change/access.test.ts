@@ -4,14 +4,20 @@ const specOf = (tls, more = {}) => parseSpec({ tls, ...more }).spec;
 const plain = specOf(undefined);
 const shared = { issuerRef: { kind: "ClusterIssuer", name: "company" } };
 const peer = { membersOnly: true };
+const any = { allowedNames: "any" };
 const auth = { secretName: "root", enabled: true };
 
 const open = { peer: { membersOnly: false } };
 
 test.each([
   [{ issuer: {} }, "every certificate of Issuer etcd-issuer-ca-1", "only members"],
-  [{ ...shared, ...open }, "every certificate of ClusterIssuer company", "every certificate of ClusterIssuer company"],
-  [{ issuer: shared }, "every certificate of the root of ClusterIssuer company", "only members"],
+  [
+    { ...shared, ...open, client: any },
+    "every certificate of ClusterIssuer company",
+    "every certificate of ClusterIssuer company",
+  ],
+  [shared, "the cluster's own certificates", "only members"],
+  [{ issuer: shared, client: any }, "every certificate of the root of ClusterIssuer company", "only members"],
   [{ ca: {}, peer, client: { auth: "none" } }, "anyone", "only members"],
   [
     { ...shared, peer, client: { allowedNames: ["a.example"] } },
@@ -30,16 +36,11 @@ test.each([
   ]);
 });
 
-test.each([
-  [{ ...shared, ...open }, {}, "set etcd:tls.client.allowedNames and etcd:tls.peer.membersOnly."],
-  [shared, {}, "set etcd:tls.client.allowedNames."],
-  [{ ...shared, ...open }, { auth }, "set etcd:tls.peer.membersOnly."],
-  [{ issuer: shared }, {}, "set etcd:tls.client.allowedNames."],
-  [{ ...shared, peer, client: { allowedNames: [] } }, {}, undefined],
-  [{ issuer: {} }, {}, undefined],
-])("a change to %j with %j warns of a ClusterIssuer: %s", (tls, more, fix) => {
-  const { warnings } = accessAfter(specOf({ issuerRef: { name: "old" } }, more), specOf(tls, more));
-  expect(warnings.filter((line) => line.includes("any namespace"))).toEqual(fix ? [expect.stringContaining(fix)] : []);
+test("a new cluster that admits only its own certificates by default says that it has no HTTP gateway", () => {
+  expect(accessAfter(undefined, specOf(shared)).warnings).toEqual([
+    expect.stringMatching(/signs for others.*HTTP gateway.*set etcd:tls.client.allowedNames/),
+  ]);
+  expect(accessAfter(specOf({ ...shared, client: { allowedNames: [] } }), specOf(shared)).warnings).toEqual([]);
 });
 
 test("authentication warns of the HTTP gateway, unless there is a certificate without a common name", () => {

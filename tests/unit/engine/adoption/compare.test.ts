@@ -4,7 +4,8 @@ import { TestAuthority } from "../../../integration/adapters/etcd/tls-material";
 import { ADDRESSES, installed, preview, type Setup, usualFlags } from "./installed";
 
 const [IP] = ADDRESSES;
-const TLS = { tls: {} };
+const client = { allowedNames: "any" };
+const TLS = { tls: { client } };
 const one = (setup: Setup, program: object = TLS) => preview([installed(0, "https", setup)], program);
 const three = (setupOf: (ordinal: number) => Setup, program: object = {}, scheme = "http") =>
   preview(
@@ -29,7 +30,7 @@ test.each<[string, Setup, object]>([
     {},
     { hosts: [{ name: "node0", address: IP, clientAddress: "192.168.0.1", clientListenAddresses: ["0.0.0.0"] }] },
   ],
-  ["plaintext that the program allows", {}, { tls: { client: { alsoPlaintext: true } } }],
+  ["plaintext that the program allows", {}, { tls: { client: { ...client, alsoPlaintext: true } } }],
   ["another user that the program names", { user: "root" }, { user: "etcd" }],
   [
     "variables that the release ignores",
@@ -80,12 +81,19 @@ test.each<[string, Setup, object, object]>([
     { settings: { corruptionCheck: { initial: true } } },
     { extraArgs: { "feature-gates": "LeaseCheckpoint=true" } },
   ],
-  ["TLS", {}, { tls: null }, TLS],
+  ["TLS", {}, { tls: null }, { tls: {} }],
   [
     "common names that are no users",
     { flags: { "client-cert-auth": "false" } },
     {},
     { tls: { client: { auth: "verify" } } },
+  ],
+  ["every certificate of a supplied CA", {}, { tls: {} }, TLS],
+  [
+    "the peers of a supplied CA",
+    {},
+    { tls: { client: { allowedNames: [] } } },
+    { tls: { peer: { membersOnly: false } } },
   ],
   ["required certificates", {}, { tls: { client: { auth: "none" } } }, { tls: { client: { auth: "required" } } }],
   [
@@ -225,7 +233,7 @@ describe("the CAs", () => {
     const first = preview([trusting(own.ca)], TLS, withKey(own.ca + other.ca));
     expect(first.texts).toEqual([expect.stringContaining("every client with a certificate below the CA CN=other")]);
     expect(first.pasted({ acceptChanges: [nameIn(first.texts)] }).texts).toEqual([]);
-    expect(first.pasted({ tls: { trustedCAs: [{ pem: other.ca }] } }).texts).toEqual([]);
+    expect(first.pasted({ tls: { client, trustedCAs: [{ pem: other.ca }] } }).texts).toEqual([]);
   });
 
   test.each([
@@ -245,7 +253,7 @@ describe("the CAs", () => {
   });
 
   test("are not replaced by the key of another CA without a pause", () => {
-    expect(preview([trusting(own.ca)], TLS, withKey(other.ca)).next.tls).toEqual({ pauseCAChange: true });
+    expect(preview([trusting(own.ca)], TLS, withKey(other.ca)).next.tls).toEqual({ client, pauseCAChange: true });
   });
 
   test("of one host are not given to all", () => {
@@ -270,7 +278,7 @@ describe("the CAs", () => {
       withKey(own.ca),
     ).pasted();
     expect([next.tls, next.extraArgs]).toEqual([
-      { certificates: [{ alias: "peer", commonName: "peer" }] },
+      { client, certificates: [{ alias: "peer", commonName: "peer" }] },
       { "peer-cert-allowed-cn": "peer" },
     ]);
     expect(texts).toEqual([expect.stringContaining("CN=peers")]);

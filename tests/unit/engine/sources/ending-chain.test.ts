@@ -1,8 +1,8 @@
 import { Cluster, readCertificateLifetimes, trustExpiryNote, trustOutputs } from "../../../../engine";
-import { Scenario, tlsSpec } from "../../../simulation/world";
+import { ANY_NAME, Scenario, tlsSpec } from "../../../simulation/world";
 
 const DAY = 86_400_000;
-const spec = tlsSpec(1);
+const spec = tlsSpec(1, { tls: { issuerRef: { name: "ca-a" }, ...ANY_NAME } });
 const reissues = (steps: string[]) => steps.filter((step) => step.startsWith("reissue"));
 
 async function below(type: "ca" | "vault", days: number) {

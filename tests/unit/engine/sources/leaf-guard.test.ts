@@ -1,12 +1,12 @@
 import { certificateName } from "../../../../config";
 import { runRollout } from "../../../../engine";
-import { Scenario, tlsSpec } from "../../../simulation/world";
+import { ANY_NAME, Scenario, tlsSpec } from "../../../simulation/world";
 import { authority } from "../../../simulation/world/leaves";
 import { OWNER } from "../../../simulation/world/program";
 
 const issuerRef = { name: "vault", kind: "Issuer" };
-const before = tlsSpec(3, { tls: { issuerRef }, rollout: { stepTimeout: "30s" } });
-const rotated = tlsSpec(3, { tls: { issuerRef, rotate: "1" }, rollout: { stepTimeout: "30s" } });
+const before = tlsSpec(3, { tls: { issuerRef, ...ANY_NAME }, rollout: { stepTimeout: "30s" } });
+const rotated = tlsSpec(3, { tls: { issuerRef, rotate: "1", ...ANY_NAME }, rollout: { stepTimeout: "30s" } });
 
 /** A cluster whose issuer does not show its CA, and now signs with another one. */
 async function rekeyed(): Promise<Scenario> {

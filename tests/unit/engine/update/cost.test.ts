@@ -5,6 +5,7 @@ import { CHECKS_AFTER } from "../../../../engine/update/checks";
 import { killEverywhere, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 import { authority } from "../../../simulation/world/leaves";
 import { type PreviewResult, preview } from "../../../simulation/world/program";
+import { ANY_NAME } from "../../../simulation/world/specs";
 
 const FREE: Cost = {
   restarts: 0,
@@ -176,5 +177,9 @@ test("a repair of members that refuse each other pauses writes", async () => {
 test("an issuer whose CA is not known may need restarts that are not in the plan", async () => {
   const scenario = await Scenario.settled(tlsSpec());
   scenario.world.certManager.addIssuer("Issuer", "vault", { type: "vault", authority: authority("ca-b") });
-  expect((await shown(scenario, tlsSpec(3, issuer("vault")))).cost).toEqual({ ...FREE, mayBeMore: true, cutsOff });
+  expect((await shown(scenario, tlsSpec(3, issuer("vault", ANY_NAME)))).cost).toEqual({
+    ...FREE,
+    mayBeMore: true,
+    cutsOff,
+  });
 });

@@ -7,6 +7,7 @@ import { ClientStory } from "../../../simulation/world/client-story";
 import { authority } from "../../../simulation/world/leaves";
 import { Authority } from "../../../simulation/world/pki";
 import { type PreviewResult, preview } from "../../../simulation/world/program";
+import { ANY_NAME } from "../../../simulation/world/specs";
 
 const clients = [{ name: "orders" }, { name: "modern", reloads: true }];
 const tls = (more = {}, name = "ca-a"): EtcdSpec =>
@@ -117,8 +118,8 @@ test("a new CA behind the same issuer names a workload unless the update restart
 test("an issuer that hides its CA is a reason to warn of the move to it, but not of a rotation", async () => {
   const scenario = await Scenario.settled(tls());
   scenario.world.certManager.addIssuer("Issuer", "vault", { type: "vault" });
-  expect((await scenario.once(tls({}, "vault"))).preview.warnings.join()).toContain("the CA may change");
-  const { notes, cost } = await shown(scenario, tls({ rotate: "1" }, "vault"), []);
+  expect((await scenario.once(tls(ANY_NAME, "vault"))).preview.warnings.join()).toContain("the CA may change");
+  const { notes, cost } = await shown(scenario, tls({ rotate: "1", ...ANY_NAME }, "vault"), []);
   expect(notes.join()).not.toContain("the CA may change");
   expect(notes).toContain("  no client loses access, unless the issuer now signs with another CA");
   expect(cost).toMatchObject({ mayBeMore: true, cutsOff: { unseenClients: true } });

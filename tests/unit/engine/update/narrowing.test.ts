@@ -8,6 +8,7 @@ import { provideSecrets } from "../../../simulation/world/given";
 import { HostsScenario } from "../../../simulation/world/hosts/scenario";
 import { authority, issue } from "../../../simulation/world/leaves";
 import { type PreviewResult, preview } from "../../../simulation/world/program";
+import { ANY_NAME } from "../../../simulation/world/specs";
 import { BEGINNING } from "../../../simulation/world/timeline";
 
 const tls = (more = {}, others = {}): EtcdSpec =>
@@ -107,11 +108,11 @@ test("a name that goes with the CA counts when the pause ends", async () => {
 });
 
 test("a loss is not contradicted by what an issuer that hides its CA might do", async () => {
-  const issuerRef = { name: "vault", kind: "Issuer" };
-  const scenario = new Scenario(server(ALIAS, { issuerRef }));
+  const vault = { issuerRef: { name: "vault", kind: "Issuer" }, ...ANY_NAME };
+  const scenario = new Scenario(server(ALIAS, vault));
   scenario.world.certManager.addIssuer("Issuer", "vault", { type: "vault" });
-  await scenario.until(server(ALIAS, { issuerRef }));
-  expectCut(await shown(scenario, tls({ issuerRef })), "certificate loses a.example.org", ["alias"]);
+  await scenario.until(server(ALIAS, vault));
+  expectCut(await shown(scenario, tls(vault)), "certificate loses a.example.org", ["alias"]);
 });
 
 describe("a renewed Secret of tls.secrets", () => {

@@ -3,9 +3,10 @@ import { Cluster, readBundle } from "../../../../engine";
 import { Scenario, tlsSpec } from "../../../simulation/world";
 import { accepts } from "../../../simulation/world/leaves";
 import { Authority } from "../../../simulation/world/pki";
-import { givenSpec, ownCaSpec } from "../../../simulation/world/specs";
+import { ANY_NAME, givenSpec, ownCaSpec } from "../../../simulation/world/specs";
 
-const from = (name: string, tls = {}) => tlsSpec(1, { tls: { issuerRef: { name, kind: "Issuer" }, ...tls } });
+const from = (name: string, tls = {}) =>
+  tlsSpec(1, { tls: { issuerRef: { name, kind: "Issuer" }, ...ANY_NAME, ...tls } });
 const count = (warnings: string[]) => warnings.filter((line) => line.includes("old CA still work")).length;
 const bundleOf = async (scenario: Scenario, spec: EtcdSpec) =>
   (await scenario.faults.run((ports) => readBundle(new Cluster(ports, spec))))!;

@@ -9,6 +9,7 @@ import { BRIDGE, PLAIN, renderWorkload, TLS } from "../../../../manifests";
 import { givenSpec, OWNER, ownCaSpec, plainSpec, Scenario, tlsSpec, up } from "../../../simulation/world";
 import { authority } from "../../../simulation/world/leaves";
 import { override } from "../../../simulation/world/override";
+import { ANY_NAME } from "../../../simulation/world/specs";
 
 const tls = tlsSpec(3, { rollout: { stepTimeout: "60s" } });
 const plain = plainSpec(3, { rollout: { stepTimeout: "60s" } });
@@ -220,6 +221,8 @@ test("with `alsoPlaintext`, the plan names the stage of peers and clients; remov
 });
 
 describe("an issuer whose CA cannot be seen", () => {
+  const tls = tlsSpec(3, { rollout: { stepTimeout: "60s" }, tls: { issuerRef: { name: "ca-a" }, ...ANY_NAME } });
+
   async function unseen(spec: EtcdSpec, scenario: Scenario) {
     scenario.world.certManager.addIssuer("Issuer", "ca-a", { type: "vault", authority: authority("ca-a") });
     return scenario.faults.run(async (ports) => ({

@@ -10,14 +10,19 @@ const KNOWN = ["release", "serves", "missingPermissions"];
  * out, because a poll takes the time of what it waits for. Checks have no cache here, so they count more than they cost.
  */
 async function roundTrips(from, to) {
-  const { faults, state } = await Scenario.settled(from);
+  const { faults, state, world } = await Scenario.settled(from);
+  // Every call takes time. A fixed start keeps those of the creation from moving the polls of this update.
+  world.timeline.advance(60_050 - (world.now() % 60_000));
   const trips = [];
   let [leaving, calls, isPoll] = [null, [], false];
+  let holdsLease = false;
   const distant = (port) => {
     const call = async (name, args) => {
       isPoll ||= name === "nextPodChange";
       // The Lease is renewed on a timer, so the part in which that falls is a matter of chance.
-      const isRenewal = name === "replace" && args[0].kind === "Lease";
+      const isRenewal =
+        name === "get" ? holdsLease && args[1] === "Lease" : name === "replace" && args[0].kind === "Lease";
+      if (args[0]?.kind === "Lease" && args[0].spec) holdsLease = Boolean(args[0].spec.holderIdentity);
       if (isRenewal || name === "nextPodChange" || KNOWN.includes(name)) return port[name](...args);
       calls.push([name, ...args.slice(1).filter((each) => typeof each === "string")].join(" "));
       leaving ??= new Promise(setImmediate).then(() => {

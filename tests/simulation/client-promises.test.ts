@@ -75,11 +75,11 @@ test.each(["kubectl", "argo"])(
     const application = clients.deploy("app", "Deployment", "db-client-cert");
     timeline.advance(30_000);
     const { secrets } = givenSpec().tls;
-    await story.finish({ tls: { secrets, pauseCAChange: true } });
+    await story.finish({ tls: { secrets, ...ANY_NAME, pauseCAChange: true } });
     expect(troubleOf(story.world, application, story.world.spec)).toEqual([]);
     application.mount("db-client-copied-cert");
     timeline.advance(120_000);
-    await story.finish({ tls: { secrets } });
+    await story.finish({ tls: { secrets, ...ANY_NAME } });
   },
   120_000,
 );

@@ -107,6 +107,19 @@ describe("a user with the server certificate's common name", () => {
     await scenario.checkQuiet(renamed, 1);
   });
 
+  test("is found on hosts, and can be deleted", async () => {
+    const driver = await new HostsDriver().begin();
+    driver.supply({});
+    await driver.job({ tls: SUPPLIED });
+    const { world } = driver;
+    world.etcdUser = { name: "root", password: "example" };
+    world.accounts.known.users = { root: ["root"], db: ["root"] };
+    const errors = async () => (await driver.job({ tls: SUPPLIED }, { isPreview: true })).errors;
+    expect(await errors()).toEqual([expect.stringMatching(/certificates\.server = "db": .*common name must not be/)]);
+    delete world.accounts.known.users.db;
+    expect(await errors()).toEqual([]);
+  });
+
   test("is found in a supplied certificate, and the gateway can be turned off", async () => {
     const driver = await new PulumiDriver().begin();
     putRoot(driver);

@@ -88,6 +88,7 @@ export {
   hasFlag,
   isEtcdFlag,
   isServed,
+  LEAF_DURATION,
   maintainsUsers,
   newVolumeProblems,
   SUPPLIED_CA,
@@ -108,6 +109,7 @@ export {
   isSameCa,
   leafPath,
   ownCertificates,
+  revocableLeaves,
   roleOf,
   secretMetadata,
 } from "./source";
@@ -142,6 +144,7 @@ export {
 } from "./terms";
 export * from "./types";
 export {
+  fixOf,
   isAtLeast,
   isNewerMinor,
   isSupported,

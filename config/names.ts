@@ -175,6 +175,16 @@ export function bundleCopyName(spec: Pick<EtcdSpec, "name">): string {
   return `${spec.name}-bundle-copy`;
 }
 
+/** The ConfigMap with the revocation list. */
+export function revocationsName(spec: Pick<EtcdSpec, "name">): string {
+  return `${spec.name}-revocations`;
+}
+
+/** The ConfigMap that lists the certificates of clients, so that they can be revoked. */
+export function issuedRecordName(spec: Pick<EtcdSpec, "name">): string {
+  return `${spec.name}-issued`;
+}
+
 /** Name of the cert-manager Certificate, and the default name of its Secret (KubeDB's convention). */
 export function certificateName(spec: Pick<EtcdSpec, "name">, alias: LeafAlias): string {
   return `${spec.name}-${alias}-cert`;

@@ -25,6 +25,12 @@ export function ownCertificates(tls: WithLeaves | undefined): LeafSpec[] {
   return [...(tls?.certificates ?? []).filter(({ sameAs }) => sameAs === undefined), ...(tls?.clients ?? [])];
 }
 
+/** The certificates that only clients present. On hosts, root may use the server's without `sameAs`. */
+export function revocableLeaves(tls: WithLeaves | undefined): LeafSpec[] {
+  const server = certificateOf(tls, "server")?.secretName;
+  return ownCertificates(tls).filter(({ alias, secretName }) => alias !== "peer" && secretName !== server);
+}
+
 /** The certificate for an alias; undefined without TLS, or if there is no such certificate. */
 export function certificateOf<C extends { alias: LeafAlias }, L extends { alias: LeafAlias } = never>(
   tls: { certificates: C[]; clients?: L[] } | undefined,

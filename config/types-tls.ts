@@ -136,6 +136,8 @@ export interface LeafSpec {
   /** Set if the client uses the server certificate instead of its own. */
   sameAs?: "server";
   secretName: string;
+  /** Each change revokes the certificates so far. Absent: 1. */
+  generation?: number;
   /** Empty: no common name. */
   commonName: string;
   subject: SubjectSpec;

@@ -1,3 +1,4 @@
+export type { HandedClients } from "./action";
 export { restartPermissions } from "./applications";
 export {
   type CertificateSecret,
@@ -50,7 +51,7 @@ export {
   trustExpiryNote,
   trustOutputs,
 } from "./checks";
-export type { KubeCluster, RestartRecord } from "./cluster";
+export type { KubeCluster, RestartRecord, RevocationRecord } from "./cluster";
 export {
   CALL_DEADLINE_MS,
   Cluster,

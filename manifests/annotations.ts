@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { revocationsOn } from "./revocations";
 import type { MemberSpec, MemberTemplate, MemberTls, Stage, WorkloadOptions } from "./types";
 
 /** Pod template: the member's stage on the peer plane (`plain`, `bridge`, `tls`). */
@@ -9,6 +10,8 @@ export const CLIENT_STAGE = "pulumi-etcd/client-stage";
 export const TRUST_REVISION = "pulumi-etcd/trust-revision";
 /** Pod template: the value of `tls.client.allowedNames` that the member was started with, as JSON. */
 const ALLOWED_NAMES = "pulumi-etcd/allowed-names";
+/** Pod template: the number of the revocation list that existed when the member started. */
+export const REVOCATIONS = "pulumi-etcd/revocations";
 /** Pod template: a new value restarts the members without any other change. */
 export const RESTART_TOKEN = "pulumi-etcd/restart-token";
 /** Pod template: hash of the rest of the template. It identifies the template that a pod was created from. */
@@ -47,13 +50,20 @@ export function templateAnnotations(
 ): Record<string, string> {
   const { restartToken } = spec;
   const listed = allowedNames(spec, stage);
+  const revocations = revocationsOn(spec, stage);
   return {
     [PEER_STAGE]: stage.peer,
     [CLIENT_STAGE]: stage.client,
     ...(trustRevision !== undefined && { [TRUST_REVISION]: trustRevision }),
     ...(restartToken !== undefined && { [RESTART_TOKEN]: restartToken }),
     ...(listed && { [ALLOWED_NAMES]: JSON.stringify(listed) }),
+    ...(revocations && { [REVOCATIONS]: String(revocations) }),
   };
+}
+
+/** The number of the revocation list, from the annotations of a pod or template. */
+export function revocationsOf(annotations: Record<string, string> = {}): number | undefined {
+  return Number(annotations[REVOCATIONS]) || undefined;
 }
 
 /** `tls.client.allowedNames`, on the stages that have TLS for clients. */
@@ -83,12 +93,13 @@ export function workloadAnnotations(
   };
 }
 
-function recordedTls({ certificates, client, peer, minVersion, cipherSuites }: MemberTls): MemberTls {
+function recordedTls({ certificates, client, peer, minVersion, cipherSuites, revocations }: MemberTls): MemberTls {
   return {
     certificates: certificates.map(({ alias, secretName }) => ({ alias, secretName })),
     client: client && { auth: client.auth, alsoPlaintext: client.alsoPlaintext, allowedNames: client.allowedNames },
     peer,
     minVersion,
     cipherSuites,
+    revocations,
   };
 }

@@ -6,6 +6,7 @@ import {
   type EtcdSpec,
   type IssuerRef,
   type LeafSpec,
+  revocableLeaves,
   type SubjectSpec,
   secretMetadata,
 } from "../config";
@@ -13,6 +14,9 @@ import { FOR_PULUMI } from "./annotations";
 import { labels } from "./labels";
 
 export const CERT_MANAGER = "cert-manager.io/v1";
+
+/** cert-manager keeps this many requests of a client, so that an update can revoke the renewals that it has not seen. */
+const HISTORY = 100;
 
 type Fields = NonNullable<ICertificate["spec"]>;
 
@@ -55,6 +59,9 @@ function certificateSpec(spec: EtcdSpec, certificate: LeafSpec): Fields {
     privateKey: certificate.privateKey,
     // Validated by the config schema.
     usages: certificate.usages as Fields["usages"],
+    revisionHistoryLimit: revocableLeaves(spec.tls).some(({ alias }) => alias === certificate.alias)
+      ? HISTORY
+      : undefined,
   };
 }
 

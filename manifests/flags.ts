@@ -9,6 +9,7 @@ import {
 } from "../config";
 import { allowedNames } from "./annotations";
 import type { MemberPlace } from "./place";
+import { revocationsOn } from "./revocations";
 import { peerScheme } from "./stages";
 import type { MemberSpec, PlaneStage, Stage } from "./types";
 
@@ -30,6 +31,7 @@ export function flags(spec: MemberSpec, stage: Stage, place: MemberPlace): strin
     ...clientTlsFlags(spec, place, stage.client),
     ...protocolFlags(spec, stage),
     ...admissionFlags(spec, stage),
+    ...revocationFlags(spec, place, stage),
   ];
 }
 
@@ -127,6 +129,20 @@ function admissionFlags(spec: MemberSpec, stage: Stage): string[] {
     ...(spec.tls?.peer && stage.peer !== "plain" ? [`--peer-cert-allowed-hostname=${ownMemberName(spec)}`] : []),
     ...(listed ? [`--client-cert-allowed-hostname=${admittedNames(spec, listed).join(",")}`] : []),
   ];
+}
+
+/** A client's certificate also opens the peer port, unless that admits only members. */
+function revocationFlags(spec: MemberSpec, { crlFile }: MemberPlace, stage: Stage): string[] {
+  if (!revocationsOn(spec, stage)) return [];
+  return [
+    ...(stage.peer === "plain" ? [] : [`--peer-crl-file=${crlFile}`]),
+    ...(stage.client !== "plain" && asksClients(spec) ? [`--client-crl-file=${crlFile}`] : []),
+  ];
+}
+
+/** The flags in `extraArgs` that name a revocation list of the user's. */
+export function readsOwnList({ extraArgs }: Pick<MemberSpec, "extraArgs">): string[] {
+  return ["client-crl-file", "peer-crl-file"].filter((flag) => flag in extraArgs);
 }
 
 function sortedFlags(chosen: Record<string, string>): string[] {

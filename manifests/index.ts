@@ -244,7 +244,9 @@ function synthesizeOne(spec: Pick<EtcdSpec, "commonMetadata">, build: (scope: Ch
   return synthesize(spec, build)[0]!;
 }
 
+export { REVOCATIONS, revocationsOf } from "./annotations";
 export { fingerprint } from "./fingerprint";
+export { readsOwnList } from "./flags";
 export { holdsServer, withHeldServer } from "./held-server";
 export { smallCloudInit } from "./hosts";
 export { VOLUME_PATH } from "./place";
@@ -258,5 +260,6 @@ export {
 } from "./pod-defaults";
 export { LIVE_LEADER, LIVE_PROCESS } from "./probes";
 export { RCLONE_CONF } from "./rclone";
+export { CRL_FILE, LIST_FILE, type ListFiles, renderRevocations, withRevocations } from "./revocations";
 export type { PodDefaults } from "./types";
 export { renderTemplateHash } from "./workload";

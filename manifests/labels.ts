@@ -2,7 +2,16 @@ import type { EtcdSpec } from "../config";
 
 /** What an object is for. A seed is a temporary Secret that is a placeholder until a certificate is issued. */
 export type Component =
-  "member" | "namespace" | "certificate" | "issuer" | "seed" | "trust-bundle" | "bootstrap" | "backup" | "ledger";
+  | "member"
+  | "namespace"
+  | "certificate"
+  | "issuer"
+  | "seed"
+  | "trust-bundle"
+  | "bootstrap"
+  | "backup"
+  | "ledger"
+  | "revocations";
 
 type Labels = Record<string, string>;
 

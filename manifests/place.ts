@@ -1,4 +1,5 @@
 import { headlessServiceName, type Identity } from "../config";
+import { CRL_FILE } from "./revocations";
 import { TRUST_BUNDLE_KEY } from "./trust-bundle";
 
 /** Mount point of the data volume. */
@@ -16,6 +17,7 @@ export const PEER_PATH = "/var/run/etcd/tls/peer";
  * only the new CA.
  */
 export const TRUST_PATH = "/var/run/etcd/tls/ca";
+export const REVOCATIONS_PATH = "/var/run/etcd/tls/revocations";
 
 /** Mount points of the pods that take snapshots. */
 export const CLIENT_PATH = "/var/run/etcd/tls/client";
@@ -37,6 +39,8 @@ export interface MemberPlace {
   peer: string;
   /** File with the CA certificates that the member accepts. */
   trustFile: string;
+  /** File with the certificates that it refuses. */
+  crlFile: string;
 }
 
 /** A member in a pod. The kubelet replaces `$(POD_NAME)`. */
@@ -50,5 +54,6 @@ export function podPlace(spec: Identity): MemberPlace {
     server: SERVER_PATH,
     peer: PEER_PATH,
     trustFile: `${TRUST_PATH}/${TRUST_BUNDLE_KEY}`,
+    crlFile: `${REVOCATIONS_PATH}/${CRL_FILE}`,
   };
 }

@@ -15,6 +15,8 @@ export interface Stage {
  */
 export interface MemberTls extends Partial<Pick<TlsSpec, "client" | "peer" | "minVersion" | "cipherSuites">> {
   certificates: Pick<CertificateSpec, "alias" | "secretName">[];
+  /** The number of the revocation list; absent if the cluster has revoked nothing. */
+  revocations?: number | undefined;
 }
 
 /** The part of the spec that determines the members' pods. */

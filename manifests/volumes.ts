@@ -8,12 +8,22 @@ import {
   JWT_KEY,
   memberName,
   mergedMetadata,
+  revocationsName,
   trustBundleName,
 } from "../config";
 import { withRecord } from "./common-metadata";
 import { asksClients } from "./flags";
-import { CLIENT_PATH, PEER_PATH, SERVER_PATH, SNAPSHOTS_PATH, TRUST_PATH, VOLUME_PATH } from "./place";
+import {
+  CLIENT_PATH,
+  PEER_PATH,
+  REVOCATIONS_PATH,
+  SERVER_PATH,
+  SNAPSHOTS_PATH,
+  TRUST_PATH,
+  VOLUME_PATH,
+} from "./place";
 import { rcloneOf } from "./rclone";
+import { CRL_FILE, revocationsOn } from "./revocations";
 import { memberBundleKey, TRUST_BUNDLE_KEY } from "./trust-bundle";
 import type { MemberSpec, MemberTemplate } from "./types";
 
@@ -34,7 +44,18 @@ function tlsMounts(spec: MemberSpec, { stage, trustRevision }: MemberTemplate): 
   const server = stage.client === "plain" ? [] : [secretMount(spec, "server", SERVER_PATH)];
   const peer = stage.peer === "plain" ? [] : [secretMount(spec, "peer", PEER_PATH)];
   const trusts = stage.peer !== "plain" || (stage.client !== "plain" && asksClients(spec));
-  return [...server, ...peer, ...(trusts ? [trustMount(spec, trustRevision)] : [])];
+  const revocations = revocationsOn(spec, stage) ? [revocationsMount(spec)] : [];
+  return [...server, ...peer, ...(trusts ? [trustMount(spec, trustRevision)] : []), ...revocations];
+}
+
+/** With `items`, the pod does not start without the list. etcd would start, and refuse everybody. */
+function revocationsMount(spec: MemberSpec): Mount {
+  const configMap = {
+    name: revocationsName(spec),
+    defaultMode: TRUST_MODE,
+    items: [{ key: CRL_FILE, path: CRL_FILE }],
+  };
+  return { volume: { name: "pulumi-etcd-revocations", configMap }, mountPath: REVOCATIONS_PATH };
 }
 
 function secretMount(spec: MemberSpec, alias: Alias, mountPath: string): Mount {

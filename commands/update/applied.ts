@@ -29,7 +29,8 @@ function isApplied(wanted: KubeObject, live: KubeObject | undefined, lock: Lock)
   if (lock.serial === 0 && isBootstrap(wanted, lock.spec)) return true;
   // Manual edits keep the annotation, so compare the content too.
   const replicas = (object: KubeObject): unknown => (object.spec as { replicas?: number } | undefined)?.replicas;
-  return contains(live!.data, wanted.data) && same(replicas(live!), replicas(wanted));
+  const hasContent = contains([live!.data, live!.binaryData], [wanted.data, wanted.binaryData]);
+  return hasContent && same(replicas(live!), replicas(wanted));
 }
 
 function liveOf(kube: KubePort, { apiVersion, kind, metadata }: KubeObject): Promise<KubeObject | undefined> {

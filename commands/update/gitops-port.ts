@@ -1,4 +1,4 @@
-import { type EtcdSpec, trustBundleName } from "../../config";
+import { type EtcdSpec, revocationsName, trustBundleName } from "../../config";
 import { annotated, NOT_PRUNED } from "../../construct/appliers";
 import { isBootstrap, type Lock, scaledWorkload, workloadOf } from "../../construct/lock";
 import { type ApplyOptions, type KubePort, labellingPort, overriding, readReplacement } from "../../engine";
@@ -91,6 +91,7 @@ function changeOf(object: KubeObject, spec: EtcdSpec): string | undefined {
   }
   if (isBootstrap(object, spec)) return bootstrapText(object.data as Bootstrap);
   if (kind === "ConfigMap" && metadata.name === trustBundleName(spec)) return "update the trust bundle";
+  if (kind === "ConfigMap" && metadata.name === revocationsName(spec)) return "update the revocation list";
   const isOwn = kind === "Certificate" && renderCertificates(spec).some((each) => each.metadata.name === metadata.name);
   return isOwn ? `restore the Certificate ${metadata.name}` : undefined;
 }

@@ -1,4 +1,4 @@
-import { type EtcdSpec, ownIssuerOf, same, trustBundleName } from "../../config";
+import { type EtcdSpec, ownIssuerOf, revocationsName, same, trustBundleName } from "../../config";
 import { isBootstrap } from "../../construct/lock";
 import { networkObjects, outputsOf } from "../../construct/objects";
 import type { Applier } from "../../engine";
@@ -54,6 +54,7 @@ function finalObjects(spec: EtcdSpec, current: KubeObject[], workload?: KubeObje
     const { kind, metadata } = object;
     if (metadata.labels?.[COMPONENT] === "issuer")
       return spec.tls?.pauseCAChange === true && !supporting.some((each) => objectKey(each) === objectKey(object));
+    if (kind === "ConfigMap" && metadata.name === revocationsName(spec)) return true;
     const isBundle = kind === "ConfigMap" && metadata.name === trustBundleName(spec);
     return object === retainedClaim(spec, current) || isBootstrap(object, spec) || (isBundle && spec.tls !== undefined);
   };

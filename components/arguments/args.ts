@@ -155,7 +155,7 @@ export interface TlsArgs {
   secrets?: SecretsArgs | undefined;
   /** Overrides for individual certificates. Each alias may appear once. Unlisted certificates use the defaults. */
   certificates?: CertificateArgs[] | undefined;
-  /** A client certificate for each application, in a Secret in the cluster's namespace. Adding one does not restart members. It cannot be combined with `tls.secrets`. */
+  /** A client certificate for each application, in a Secret in the cluster's namespace. Adding one does not restart members. Removing one revokes its certificates, with one rolling restart. It cannot be combined with `tls.secrets`. */
   clients?: ClientCertificateArgs[] | undefined;
   /** Set this if your issuer restricts names. Certificates then request only fully qualified names under `<namespace>.svc.<clusterDomain>`, without localhost, short names, the wildcard or IP addresses. Default common names get that suffix too, and matching etcd users are created. Names that you add are not changed. Clients must use fully qualified names. It cannot be combined with `tls.secrets`. */
   qualifiedNamesOnly?: pulumi.Input<boolean> | undefined;
@@ -212,6 +212,8 @@ export interface ClientArgs {
 export interface ClientCertificateArgs {
   /** Name of the application. The `clientSecretNames` output lists its Secret under this name. */
   name: string;
+  /** Changing it gives the application a new key, and revokes its previous certificates, with one rolling restart. Default: 1. */
+  generation?: number | undefined;
   /** Secret for the certificate. Default: `<name>-client-<application>-cert`, or `<name>-client-<application>-own-cert` with `tls.ca`. */
   secretName?: pulumi.Input<string> | undefined;
   /** Common name (CN) of the subject, which etcd uses as the user name (see `auth.users`). `""` omits it, which HTTP gateway clients need when authentication is on. Default: the application's `name`, to which `tls.qualifiedNamesOnly` adds a suffix. */
@@ -241,6 +243,8 @@ export interface CertificateArgs {
   issuerRef?: IssuerRefArgs | undefined;
   /** Set it to `server` to let the administrator use the server's certificate instead of a separate one. Valid only for the `client` alias. */
   sameAs?: "server" | undefined;
+  /** Changing it gives the `client` or `metrics-exporter` certificate a new key, and revokes the previous ones, with one rolling restart. If you supply the certificates, supply one with a new key in the same update. Default: 1. */
+  generation?: number | undefined;
   /** Secret for the certificate. Each certificate needs its own. Default: `<name>-<alias>-cert`, or `<name>-<alias>-own-cert` with `tls.ca`. */
   secretName?: pulumi.Input<string> | undefined;
   /** Common name (CN) of the subject, at most 64 bytes. etcd uses a client certificate's CN as the user name. Default: the client Service's name for `server`, the headless Service's name for `peer`, `root` for `client`, and the alias for `metrics-exporter`. */

@@ -58,7 +58,7 @@ export interface HostTlsArgs {
   qualifiedNamesOnly?: pulumi.Input<boolean> | undefined;
   /** An arbitrary token, such as a date. Changing or removing it reissues every certificate once. Requires `tls.ca` or `caKey`, and TLS must already be on. */
   rotate?: string | number | undefined;
-  /** A client certificate for each application, which `client(name).files()` returns. Requires `tls.ca` or `caKey`. Adding one does not restart members. */
+  /** A client certificate for each application, which `client(name).files()` returns. Requires `tls.ca` or `caKey`. Adding one does not restart members. Removing one revokes its certificates, with one rolling restart. */
   clients?: HostClientCertificateArgs[] | undefined;
   /** Pauses a CA rotation for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Remove this key to finish the rotation. */
   pauseCAChange?: boolean | undefined;
@@ -100,6 +100,8 @@ export interface HostClientCertificateArgs {
   name: string;
   /** Common name (CN) of the subject, which etcd uses as the user name. `""` omits it, which HTTP gateway clients need when authentication is on, unless `tls.client.auth` is `verify`. Default: the application's `name`. */
   commonName?: pulumi.Input<string> | undefined;
+  /** Changing it gives the application a new key, and revokes its previous certificates, with one rolling restart. Default: 1. */
+  generation?: number | undefined;
   /** Fields of the subject other than the common name. */
   subject?: HostCertificateSubjectArgs | undefined;
   /** Lifetime as a Go duration, at least 1h. Default: cert-manager's 2160h (90 days). With `tls.ca`, it is 8760h (a year), because only `pulumi up` renews those certificates. */
@@ -117,6 +119,8 @@ export interface HostCertificateArgs {
   issuerRef?: HostIssuerRefArgs | undefined;
   /** Set it to `server` to let the administrator use the server's certificate instead of a separate one. Valid only for the `client` alias. */
   sameAs?: "server" | undefined;
+  /** Changing it gives the `client` or `metrics-exporter` certificate a new key, and revokes the previous ones, with one rolling restart. If you supply the certificates, supply one with a new key in the same update. Default: 1. */
+  generation?: number | undefined;
   /** Secret for the certificate. Each certificate needs its own. Default: `<name>-<alias>-cert`, or `<name>-<alias>-own-cert` with `tls.ca`. */
   secretName?: pulumi.Input<string> | undefined;
   /** Common name (CN) of the subject, at most 64 bytes. etcd uses a client certificate's CN as the user name. Default: the client Service's name for `server`, the headless Service's name for `peer`, `root` for `client`, and the alias for `metrics-exporter`. */

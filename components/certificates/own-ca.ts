@@ -118,9 +118,13 @@ export function signLeaves(
   opts: pulumi.CustomResourceOptions,
   leaf: (alias: LeafAlias) => pulumi.Input<LeafSpec>,
 ): OwnLeaf[] {
-  const aliases = ownCertificates(made).map(({ alias }) => alias);
+  const leaves = ownCertificates(made);
+  const aliases = leaves.map(({ alias }) => alias);
   const ca = caTrigger(name, aliases, signer.certificate, opts);
-  return aliases.map((alias) => signLeaf(name, `-${alias}`, alias, leaf(alias), [made.rotate, ca], signer, opts));
+  return leaves.map(({ alias, generation }) => {
+    const triggers = [made.rotate, ca, generation === undefined ? undefined : `generation-${generation}`];
+    return signLeaf(name, `-${alias}`, alias, leaf(alias), triggers, signer, opts);
+  });
 }
 
 /** `triggers`: a change of any of them gives the certificate a new key. */

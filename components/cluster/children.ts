@@ -34,7 +34,7 @@ import { declareBackup, declareBackupClaim } from "./backup";
 import { declareTls } from "./certificates";
 import type { Clients } from "./clients";
 import { withForceOnConflict } from "./force-on-conflict";
-import { lastRestoreOf } from "./last-spec";
+import { lastRestoreOf, lastRevocationsOf } from "./last-spec";
 import { mayWait } from "./left-out";
 import { declareMigration } from "./migration";
 import { declareMonitoring } from "./monitoring";
@@ -124,6 +124,7 @@ export function declareChildren(
       awaits,
       adopt,
       lastRestore: lastRestoreOf(component),
+      lastRevocations: lastRevocationsOf(component),
       // The trust bundle as it will be at the end of the update.
       settled: bundle?.finalCas,
       ca,

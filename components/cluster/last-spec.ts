@@ -20,3 +20,9 @@ export async function lastRestoreOf(cluster: pulumi.Resource): Promise<EtcdSpec 
   const [last] = await recordedChildren<{ spec?: EtcdSpec }>(cluster, "pulumi-nodejs:dynamic/etcd:Membership");
   return last?.spec?.backup?.restore ? last.spec : undefined;
 }
+
+/** The clients' certificates and the revocation list as of the last finished update, for a cluster that has lost them. */
+export async function lastRevocationsOf(cluster: pulumi.Resource): Promise<unknown> {
+  const [last] = await recordedChildren<{ revocations?: unknown }>(cluster, "pulumi-nodejs:dynamic/etcd:Membership");
+  return last?.revocations;
+}

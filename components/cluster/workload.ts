@@ -7,6 +7,7 @@ import {
   objectKey,
   POD_DEFAULTS,
   pulumiId,
+  REVOCATIONS,
   TEMPLATE_HASH,
   TLS_SETTINGS,
 } from "../../manifests";
@@ -24,7 +25,7 @@ type Rendered = KubeObject & { spec: { template: Template } };
 interface Template {
   metadata: { annotations: Record<string, string> };
   spec: {
-    containers: { lifecycle?: unknown }[];
+    containers: { lifecycle?: unknown; args?: unknown; volumeMounts?: unknown }[];
     initContainers?: unknown;
     volumes?: { name: string; secret?: { secretName: unknown } }[];
   };
@@ -65,7 +66,31 @@ export function workloadArgs(
     Object.assign(metadata.annotations, { [name]: whole.apply((each) => each.metadata.annotations[name]) });
   spec.containers[0]!.lifecycle = whole.apply((each) => each.spec.containers[0]!.lifecycle);
   spec.initContainers ??= whole.apply((each) => each.spec.initContainers);
-  return trustRevision ? (filledIn(manifest, PLACEHOLDER, trustRevision) as KubeObject) : manifest;
+  if (!trustRevision) return manifest;
+  const filled = (each: KubeObject): Rendered => filledIn(each, PLACEHOLDER, trustRevision) as Rendered;
+  const listed = ifPresent(rolledOut).then((known) =>
+    known?.revocations ? filled(render(placeholder, known)) : undefined,
+  );
+  return withListFields(filled(manifest), listed);
+}
+
+/**
+ * Takes the fields that a revocation list changes from `listed`, since only Rollout knows whether there is one. They stay
+ * known in a preview that does not know Rollout's result.
+ */
+function withListFields(manifest: Rendered, listed: Promise<Rendered | undefined>): KubeObject {
+  const take = <T extends object>(holder: (each: Rendered) => T, field: keyof T): void => {
+    const own = holder(manifest)[field];
+    Object.assign(holder(manifest), {
+      [field]: pulumi.output(listed.then((each) => (each ? holder(each)[field] : own))),
+    });
+  };
+  take(({ metadata }) => metadata.annotations!, TLS_SETTINGS);
+  take(({ spec }) => spec.template.metadata.annotations, REVOCATIONS);
+  take(({ spec }) => spec.template.spec, "volumes");
+  take(({ spec }) => spec.template.spec.containers[0]!, "args");
+  take(({ spec }) => spec.template.spec.containers[0]!, "volumeMounts");
+  return manifest;
 }
 
 function serverVolume({ spec }: Template): { secretName: unknown } | undefined {

@@ -17,6 +17,7 @@ import { findOwner } from "../resources/own-state";
 import { declarePrerequisites } from "../resources/prerequisites";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
+import { handedApplications, lastOfHosts } from "./applications";
 import { type ClientSources, clientOf, type EtcdHostsClient } from "./clients";
 import { declarePreviousCas, declareTls, type GivenTls, serverOfOwnCa } from "./declared-tls";
 import { handedPassword } from "./handed-password";
@@ -125,6 +126,8 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
         awaits: hosts.awaits,
         leaves,
         formerLeaves,
+        applications: handedApplications(issued, hosts.withPlaceholders.own),
+        last: lastOfHosts(this),
         ownServer,
         issuedWith: hosts.withPlaceholders.own && (hosts.withPlaceholders.own.ca ? "tls.ca" : "caKey"),
         rootPassword: handedPassword(name, rootPassword),

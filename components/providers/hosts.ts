@@ -10,11 +10,13 @@ import {
   type EarlierHosts,
   finishUpdate,
   type HandedCertificates,
+  type HandedClients,
   type HandedLeaf,
   type HostsPorts,
   type HostsRequest,
   previewHosts,
   Refusal,
+  type RevocationRecord,
   reportPlan,
   reportStatus,
   tolerate,
@@ -52,6 +54,12 @@ interface HostsInputs extends AwaitingInputs, VersionInputs, UserInputs, PeerInp
   leaves?: Record<string, HandedLeaf>;
   /** See `HostsRequest`. A Pulumi secret. */
   formerLeaves?: HandedLeaf[];
+  /** See `HostsRequest`. Absent if there are none. */
+  applications?: HandedClients | undefined;
+  /** From the state, because `check` does not get the outputs of the last update. */
+  last?: { applications?: HandedClients; revocations?: RevocationRecord };
+  /** An output: a copy for hosts that have lost theirs. */
+  revocations?: RevocationRecord | undefined;
   /** See `HostsRequest`. `check` removes it from the inputs. */
   ownServer?: LeafSpec;
   /** See `HandedCertificates`. */
@@ -170,12 +178,23 @@ export const hostRollout: Methods<HostsInputs, Ports> = {
       earlierOf(olds),
     );
     const request = { previous: olds.spec, hadSteps: outcome.steps.length > 0, handed: handedOf(news) };
-    const { facts, due, outages } = await finishUpdate(new Cluster(ports, news.spec), request);
+    const {
+      facts,
+      due,
+      outages,
+      revocations = olds.revocations,
+    } = await finishUpdate(new Cluster(ports, news.spec), request);
     const { endpoints, members } = facts;
     const caBundle = news.spec.tls?.pauseCAChange ? facts.caBundle : undefined;
     session.command.logOf(news.resourceUrn)?.setDue(due);
-    const last = { ...outcome, completedAt: new Date(ports.clock.now()).toISOString() } satisfies LastOperation;
-    return { ...last, endpoints, members, caBundle, outages: nearOutagesOutput(outages, ports.clock.machine()) };
+    const last = { ...outcome, revocations, completedAt: new Date(ports.clock.now()).toISOString() };
+    return {
+      ...(last satisfies LastOperation),
+      endpoints,
+      members,
+      caBundle,
+      outages: nearOutagesOutput(outages, ports.clock.machine()),
+    };
   },
 
   delete: (ports, { spec, owner, deletable }) => destroyHosts(ports, spec, { owner, deletable }, holder),
@@ -203,10 +222,11 @@ async function awaitNewCertificates(ports: Ports, olds: Partial<HostsInputs>, ne
 }
 
 function changesHosts(olds: Partial<HostsInputs>, news: HostsInputs): boolean {
-  const wanted = ({ spec, ca, leaves, discarded, rootPassword }: Partial<HostsInputs>) => [
+  const wanted = ({ spec, ca, leaves, applications, discarded, rootPassword }: Partial<HostsInputs>) => [
     spec,
     ca,
     leaves,
+    applications,
     discarded,
     rootPassword,
   ];
@@ -239,7 +259,19 @@ function mayRun(olds: Partial<HostsInputs>, { access }: Pick<HostsInputs, "acces
 
 function requestOf(
   olds: Partial<HostsInputs>,
-  { spec, access, owner, ca, leaves = {}, formerLeaves, ownServer, adopting, issuedWith }: HostsInputs,
+  {
+    spec,
+    access,
+    owner,
+    ca,
+    leaves = {},
+    formerLeaves,
+    ownServer,
+    adopting,
+    applications,
+    last,
+    issuedWith,
+  }: HostsInputs,
 ): HostsRequest {
   const adopt = typeof access.adopt === "string" ? access.adopt : undefined;
   return {
@@ -248,6 +280,10 @@ function requestOf(
     leaves,
     formerLeaves,
     ownServer: ifKnown(ownServer),
+    applications: knownApplications(applications),
+    earlierApplications: last?.applications,
+    revocations: last?.revocations,
+    areSupplied: issuedWith === undefined,
     ...ifKnown(adopting),
     isCaSupplied: issuedWith !== "tls.ca",
     ca,
@@ -255,6 +291,13 @@ function requestOf(
     discardData: access.discardData,
     discarded: olds.discarded,
   };
+}
+
+/** A preview does not know the certificates that the update creates. */
+function knownApplications(all: HandedClients = {}): HandedClients {
+  return Object.fromEntries(
+    Object.entries(all).map(([alias, each]) => [alias, { ...each, certificate: ifKnown(each!.certificate) }]),
+  );
 }
 
 function handedOf({ ca, leaves = {}, formerLeaves = [], issuedWith, hasFirstLeaves }: HostsInputs): HandedCertificates {

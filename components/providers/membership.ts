@@ -11,6 +11,7 @@ import {
   leaveMigration,
   predictTrustExpiry,
   Refusal,
+  type RevocationRecord,
   readableLifetimes,
   readDates,
   reportStatus,
@@ -43,6 +44,8 @@ interface MembershipInputs extends CommonInputs {
   trustHoldsUntil?: string;
   /** An output: imminent outages that the last update found and did not prevent. */
   outages?: NearOutages;
+  /** An output. It is kept here, because this resource stays in the state when a refresh finds no cluster. */
+  revocations?: RevocationRecord | undefined;
 }
 
 /** Verifies the cluster through its client ports, and provides the component's outputs. */
@@ -68,7 +71,13 @@ export const membership: KubeMethods<MembershipInputs> = {
   async apply(ports, olds, { spec, copied, resourceUrn }, { whole, command }) {
     const log = command.logOf(resourceUrn);
     log?.progress(olds.spec ? "checking the members" : "starting the members");
-    const { facts, dates, due, outages } = await finishUpdate(new Cluster(ports, spec), {
+    const {
+      facts,
+      dates,
+      due,
+      outages,
+      revocations = olds.revocations,
+    } = await finishUpdate(new Cluster(ports, spec), {
       previous: olds.spec,
       hadSteps: Boolean(whole?.steps.length),
       copied,
@@ -77,7 +86,13 @@ export const membership: KubeMethods<MembershipInputs> = {
         log?.done(`${olds.spec ? "check" : "start and check"} ${members.map(({ name }) => name).join(", ")}`),
     });
     log?.setDue(due);
-    const outputs = { drift: [], ...facts, ...dates, outages: nearOutagesOutput(outages, ports.clock.machine()) };
+    const outputs = {
+      drift: [],
+      ...facts,
+      ...dates,
+      revocations,
+      outages: nearOutagesOutput(outages, ports.clock.machine()),
+    };
     if (spec.migrate) return { ...outputs, instance: await mark(ports, spec, "membership", olds.instance) };
     if (!olds.spec || olds.spec.migrate) await deleteMarks(ports, spec);
     return outputs;

@@ -9,6 +9,7 @@ import {
   type KubeCluster,
   previewReadOnly,
   previewRollout,
+  type RevocationRecord,
   type RolloutRequest,
   readPodDefaults,
   recordedText,
@@ -56,6 +57,8 @@ interface RolloutInputs extends AwaitingInputs, LastRun {
   formerLeaf?: PemLeaf;
   /** The spec of the last finished update, if it had a restore. It outlives this resource, which a refresh may remove. */
   lastRestore?: EtcdSpec;
+  /** The copy that Membership has stored. */
+  lastRevocations?: RevocationRecord;
   /** The steps of this rollout. Set by `check`, as are the fields below except `workloadChange`. */
   plan?: string[];
   operation?: LastOperation["operation"];
@@ -98,7 +101,9 @@ export const rollout: KubeMethods<RolloutInputs> = {
     return {
       ...(dryRun && { operation: UNKNOWN }),
       cost: unknownCost(isRunning),
-      ...(!isUnknown(spec) && { spec: { ...spec, podDefaults, pausedFrom: olds.spec?.pausedFrom } }),
+      ...(!isUnknown(spec) && {
+        spec: { ...spec, podDefaults, pausedFrom: olds.spec?.pausedFrom, revocations: olds.spec?.revocations },
+      }),
     };
   },
 
@@ -116,7 +121,7 @@ export const rollout: KubeMethods<RolloutInputs> = {
     const previous = await previousOf(cluster, olds, session);
     const request = { ...requestOf(olds, news), holder, planned: news.operation, firstRecord: session.firstRecord };
     const { tokens, startsOver } = session.whole ?? {};
-    const { timeline, ...outcome } = await runRollout(ports, { ...request, tokens, startsOver }, previous);
+    const { timeline, revocations, ...outcome } = await runRollout(ports, { ...request, tokens, startsOver }, previous);
     const completedAt = new Date(ports.clock.now()).toISOString();
     const record: LastOperation = { ...outcome, completedAt, __timeline: timeline };
     const [{ now: podDefaults }, workload] = await cluster.retry("the workload to be read", () =>
@@ -124,7 +129,7 @@ export const rollout: KubeMethods<RolloutInputs> = {
     );
     const [deleted, created] = [news.workloadUid, workload?.uid];
     const change = deleted !== created && { workloadChange: { deleted, created } };
-    return { ...record, spec: { ...news.spec, podDefaults }, ...change };
+    return { ...record, spec: { ...news.spec, podDefaults, revocations }, ...change };
   },
 
   /** After the cluster was deleted, a refresh removes this resource from the state, so that an update can recreate it. */
@@ -159,7 +164,7 @@ async function checkPlan(
   const last = olds.spec && declaredSpec(olds.spec);
   const previous = await previousOf(cluster, olds, session);
   const request = { ...requestOf(olds, news), previousOfFirstHalf: firstHalf?.previous };
-  const { operation, plan, holdsServer, tokens, startsOver, trustRevision, ...found } = await preview(
+  const { operation, plan, holdsServer, tokens, startsOver, trustRevision, revocations, ...found } = await preview(
     withoutMember(ports, session.previousLearner),
     request,
     previous,
@@ -178,7 +183,12 @@ async function checkPlan(
   const getsNewTemplate = summary.steps.some(({ kind }) => kind === "template" || kind === "start-over");
   // `holdsServer`: a CA rotation is paused, so the members keep serving their old server certificate.
   const pausedFrom = holdsServer && (previousTlsOf(olds) ?? news.spec.tls);
-  const spec = { ...news.spec, pausedFrom, podDefaults: (await defaults)[getsNewTemplate ? "next" : "now"] };
+  const spec = {
+    ...news.spec,
+    pausedFrom,
+    revocations,
+    podDefaults: (await defaults)[getsNewTemplate ? "next" : "now"],
+  };
   const workloadUid = (await cluster.workload())?.uid;
   // An interrupted update may have deleted the workload without creating its replacement.
   const deleted = olds.replacedWorkload ?? (startsOver && session.recordedWorkload);
@@ -216,6 +226,7 @@ function requestOf(olds: Partial<RolloutInputs>, news: RolloutInputs): RolloutRe
     spec: declaredSpec(spec),
     ...claimOf(olds, news),
     earlier: news.lastRestore && withDestructive([], news.lastRestore),
+    revocations: news.lastRevocations,
     finalCas: ifKnown(settled),
     ca: ifKnown(ca),
     createsCaKey: isUnknown(caKey),

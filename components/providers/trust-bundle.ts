@@ -9,6 +9,7 @@ import {
   markInstance,
   previewFirstHalf,
   printWarnings,
+  type RevocationRecord,
   readBundle,
   releaseTrustBundle,
   type TrustRequest,
@@ -29,6 +30,8 @@ interface TrustInputs extends AwaitingInputs {
   ca?: string;
   /** Identifies its key. */
   caKey?: string;
+  /** The copy that Membership has stored. */
+  lastRevocations?: RevocationRecord;
   /** Set by `check`, as are the fields below: the plan for the trust bundle. */
   plan?: string[];
   /** Revision of the final trust bundle, if a preview can know it. */
@@ -104,11 +107,20 @@ export const trustBundle: KubeMethods<TrustInputs> = {
 async function requestOf(
   ports: ProviderPorts,
   olds: Partial<TrustInputs>,
-  { spec, owner, ca, caKey, createsNoObjects }: TrustInputs,
+  { spec, owner, ca, caKey, createsNoObjects, lastRevocations: revocations }: TrustInputs,
   session: Session,
 ): Promise<TrustRequest> {
   const previous = await withLiveBackupClaim(new Cluster(ports, spec), olds.spec, session.remakesBackupClaim);
   const createsCaKey = isUnknown(caKey);
   const { isUnrecorded } = session;
-  return { spec, ...claimOf(olds, { owner }), ca: ifKnown(ca), createsCaKey, createsNoObjects, previous, isUnrecorded };
+  return {
+    spec,
+    ...claimOf(olds, { owner }),
+    ca: ifKnown(ca),
+    createsCaKey,
+    createsNoObjects,
+    previous,
+    isUnrecorded,
+    revocations,
+  };
 }

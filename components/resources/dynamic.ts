@@ -123,6 +123,8 @@ export interface TrustBundleArgs {
   ca?: pulumi.Input<string> | undefined;
   /** Identifies the key of the cluster's own CA. */
   caKey?: pulumi.Input<string> | undefined;
+  /** See `lastRevocationsOf`. */
+  lastRevocations?: Promise<unknown>;
 }
 
 /** The CA certificates that members accept. It adds a new CA before that CA issues any certificate. */
@@ -175,6 +177,8 @@ export interface RolloutArgs {
   awaits?: boolean | undefined;
   /** See `lastRestoreOf`. */
   lastRestore?: Promise<EtcdSpec | undefined>;
+  /** See `lastRevocationsOf`. */
+  lastRevocations?: Promise<unknown>;
   /** The final trust bundle from TrustBundle, PEM. */
   settled?: pulumi.Input<string> | undefined;
   /** The cluster's own CA, PEM. */
@@ -365,6 +369,9 @@ export interface HostRolloutArgs {
   leaves: pulumi.Input<Record<string, { certificate: string; key: string }>>;
   /** A Pulumi secret. */
   formerLeaves?: pulumi.Input<PemLeaf[]> | undefined;
+  /** See `handedApplications` and `lastOfHosts`. */
+  applications?: object | undefined;
+  last?: Promise<object>;
   ownServer?: pulumi.Input<LeafSpec> | undefined;
   /** The argument with which the program issues the certificates itself. */
   issuedWith?: "tls.ca" | "caKey" | undefined;

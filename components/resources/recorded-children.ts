@@ -12,12 +12,22 @@ export async function recordedChildren<Outputs>(
   type: string,
   suffix = /^$/,
 ): Promise<Outputs[]> {
+  return (await recordedChildrenBySuffix<Outputs>(component, type, suffix)).map(([, outputs]) => outputs);
+}
+
+/** Like `recordedChildren`, each with its suffix. */
+export async function recordedChildrenBySuffix<Outputs>(
+  component: pulumi.Resource,
+  type: string,
+  suffix: RegExp,
+): Promise<[string, Outputs][]> {
   const [state = {}, urns] = await Promise.all([stateIfReadable(), urnsOf(component)]);
   const stems = urns.map((urn) => {
     const [stack, project, types, ...names] = urn.split("::");
     return [stack, project, `${types}$${type}`, ...names].join("::");
   });
-  return Object.entries(state)
-    .filter(([urn]) => stems.some((stem) => urn.startsWith(stem) && suffix.test(urn.slice(stem.length))))
-    .map(([, { outputs }]) => fromWire(outputs) as Outputs);
+  return Object.entries(state).flatMap(([urn, { outputs }]): [string, Outputs][] => {
+    const stem = stems.find((each) => urn.startsWith(each) && suffix.test(urn.slice(each.length)));
+    return stem === undefined ? [] : [[urn.slice(stem.length), fromWire(outputs) as Outputs]];
+  });
 }

@@ -22,14 +22,18 @@ const MAX_NAMES = 3;
 export function certificateLines(old: EtcdSpec, next: EtcdSpec): string[] {
   const rotates = old.tls !== undefined && isRotation(old, next);
   const aliases = new Set([next, old].flatMap(({ tls }) => ownCertificates(tls).map(({ alias }) => alias)));
+  const isRevoked = (alias: LeafAlias): boolean =>
+    certificateOf(old.tls, alias)?.generation !== certificateOf(next.tls, alias)?.generation;
   const changed = [...aliases]
     .map((alias) => ({ alias, before: factsOf(old.tls, alias), after: factsOf(next.tls, alias) }))
-    .filter(({ before, after }) => rotates || JSON.stringify(before) !== JSON.stringify(after));
+    .filter(
+      ({ alias, before, after }) => rotates || isRevoked(alias) || JSON.stringify(before) !== JSON.stringify(after),
+    );
   // With tls.ca, keys are separate resources that survive a reissue by the same CA.
   const [was, ca] = [old.tls?.ca, next.tls?.ca];
   const keepsKeys = was && ca && !rotates && isSameCa(was, ca);
   const getsNewKey = (alias: LeafAlias): boolean =>
-    !keepsKeys && certificateOf(next.tls, alias)?.privateKey.rotationPolicy === "Always";
+    (!keepsKeys || isRevoked(alias)) && certificateOf(next.tls, alias)?.privateKey.rotationPolicy === "Always";
   const rows = (["issuer", "names", "key", "lifetime"] as const).flatMap((field) => {
     const cells = new Map<string, LeafAlias[]>();
     for (const { alias, before, after } of changed) {

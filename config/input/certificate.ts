@@ -128,6 +128,12 @@ const privateKey = section({
   }),
 });
 
+const clientGeneration = wholeNumber({
+  test: (v) => v >= 1,
+  rule: "must be 1 or more",
+  fix: "Count up from 1: each new number revokes the certificates so far",
+}).optional();
+
 export const certificate = section({
   alias: z
     .enum(["server", "peer", "client", "metrics-exporter"])
@@ -143,6 +149,9 @@ export const certificate = section({
     .describe(
       "Set it to `server` to let the administrator use the server's certificate instead of a separate one. Valid only for the `client` alias.",
     ),
+  generation: clientGeneration.describe(
+    "Changing it gives the `client` or `metrics-exporter` certificate a new key, and revokes the previous ones, with one rolling restart. If you supply the certificates, supply one with a new key in the same update. Default: 1.",
+  ),
   secretName: text(OBJECT_NAME)
     .optional()
     .describe(
@@ -207,6 +216,9 @@ export const application = section({
   name: text(
     dnsLabel("Write a name such as `orders`. If the etcd user has a different name, set it in commonName"),
   ).describe("Name of the application. The `clientSecretNames` output lists its Secret under this name."),
+  generation: clientGeneration.describe(
+    "Changing it gives the application a new key, and revokes its previous certificates, with one rolling restart. Default: 1.",
+  ),
   secretName: text(OBJECT_NAME)
     .optional()
     .describe(

@@ -13,8 +13,8 @@ const DECIDING = [
   /^tls\.ca\b/,
   /^tls\.(secrets|certificates|rotate|pauseCAChange)$/,
   /^tls\.issuer(\.generation)?$/,
-  /^tls\.clients(\[\d+\](\.name)?)?$/,
-  /^tls\.certificates\[\d+\](\.(alias|sameAs))?$/,
+  /^tls\.clients(\[\d+\](\.(name|generation))?)?$/,
+  /^tls\.certificates\[\d+\](\.(alias|sameAs|generation))?$/,
 ];
 
 /** The same for the arguments of `EtcdIssuer`. */

@@ -195,6 +195,7 @@ const clients = list(
     commonName: applicationKeys.commonName.describe(
       'Common name (CN) of the subject, which etcd uses as the user name. `""` omits it, which HTTP gateway clients need when authentication is on, unless `tls.client.auth` is `verify`. Default: the application\'s `name`.',
     ),
+    generation: applicationKeys.generation,
     subject: applicationKeys.subject,
     duration: applicationKeys.duration,
     renewBefore: applicationKeys.renewBefore,
@@ -203,7 +204,7 @@ const clients = list(
 )
   .optional()
   .describe(
-    "A client certificate for each application, which `client(name).files()` returns. Requires `tls.ca` or `caKey`. Adding one does not restart members.",
+    "A client certificate for each application, which `client(name).files()` returns. Requires `tls.ca` or `caKey`. Adding one does not restart members. Removing one revokes its certificates, with one rolling restart.",
   );
 
 const qualifiedNamesOnly = flag()

@@ -148,7 +148,7 @@ export const tls = section({
   clients: list(application)
     .optional()
     .describe(
-      "A client certificate for each application, in a Secret in the cluster's namespace. Adding one does not restart members. It cannot be combined with `tls.secrets`.",
+      "A client certificate for each application, in a Secret in the cluster's namespace. Adding one does not restart members. Removing one revokes its certificates, with one rolling restart. It cannot be combined with `tls.secrets`.",
     ),
   qualifiedNamesOnly: flag()
     .optional()

@@ -6,6 +6,7 @@ import type { Alias, EtcdSpec, HostSpec, TlsSpec } from "../types";
 import { admissionProblems } from "./admission";
 import { retentionProblems } from "./backup";
 import { flagProblems } from "./etcd-flags";
+import { describesCertificates, generationProblems } from "./generation";
 import { goVariableProblems } from "./go-variables";
 import { repeated } from "./repeated";
 import { requestProblems } from "./restore";
@@ -53,7 +54,8 @@ export function* hostsProblems(
   const rule = `requires ${keyName("tls.ca")} or caKey: the program provides the certificates`;
   const fix = "Remove it, or set one of the two";
   if (tls.clients?.length) yield problem("tls.clients", undefined, rule, fix);
-  if (tls.certificates.length > 0) yield problem("tls.certificates", undefined, rule, fix);
+  if (describesCertificates(tls.certificates)) yield problem("tls.certificates", undefined, rule, fix);
+  yield* generationProblems(tls.certificates, provided);
   if (tls.rotate !== undefined) yield problem("tls.rotate", undefined, rule, fix);
   if (tls.trustedCAs.length > 0) yield problem("tls.trustedCAs", undefined, rule, "Add these CAs to `ca`");
 }

@@ -12,6 +12,7 @@ import { ALIASES, certificateOf, certificateSource } from "../source";
 import { keyName, terms } from "../terms";
 import type { EtcdSpec, TlsSpec } from "../types";
 import { keyProblems, lifetimeProblems } from "./certificate";
+import { describesCertificates, generationProblems } from "./generation";
 import { issuerRefProblems, LEAF_DURATION, ownIssuerProblems } from "./issuer";
 import { ownCaProblems } from "./own-ca";
 import { repeated } from "./repeated";
@@ -56,6 +57,8 @@ export function* tlsProblems(
   if (tls.issuer) yield* ownIssuerProblems(tls, spec.tls!);
   if (tls.ca) yield* ownCaProblems(tls, spec.tls!);
   if (tls.secrets) yield* givenSecretProblems(tls, spec.name);
+  const supplied = tls.secrets && ALIASES.filter((alias) => tls.secrets![alias] !== undefined);
+  yield* generationProblems(tls.certificates, supplied);
   yield* repeated("tls.certificates", "alias", tls.certificates, "Merge the two entries");
   yield* repeated("tls.clients", "name", tls.clients ?? [], "Give each application its own name");
   if (spec.tls?.qualifiedNamesOnly) yield* qualifiedNameProblems(spec.tls);
@@ -100,7 +103,7 @@ function* restartProblems({ clients = [] }: TlsInput, name: string): Iterable<Co
 function* givenSecretProblems(tls: TlsInput, name: string): Iterable<ConfigProblem> {
   const rule = `cannot be combined with ${keyName("tls.secrets")}: those certificates are issued elsewhere`;
   const fix = "Remove it, and change the certificates where they are issued";
-  if (tls.certificates.length > 0) yield problem("tls.certificates", undefined, rule, fix);
+  if (describesCertificates(tls.certificates)) yield problem("tls.certificates", undefined, rule, fix);
   if (tls.clients?.length) yield problem("tls.clients", undefined, rule, fix);
   if (tls.qualifiedNamesOnly) yield problem("tls.qualifiedNamesOnly", true, rule, fix);
   if (tls.rotate !== undefined) yield problem("tls.rotate", undefined, rule, fix);

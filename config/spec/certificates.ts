@@ -61,7 +61,7 @@ export function tlsSpec(given: TlsInput, cluster: Identity, sans: (alias: Alias)
     issuer,
     ca: input.ca && caSpec(input.ca, cluster.name),
     secrets: input.secrets,
-    certificates: input.secrets ? copies(input.secrets, cluster) : certificates(input, cluster, sans),
+    certificates: input.secrets ? copies(input, cluster) : certificates(input, cluster, sans),
     clients: clients.length > 0 ? clients : undefined,
     applications: applicationSpecs(input),
     trustBundle: addedMetadata(input.trustBundle),
@@ -131,16 +131,26 @@ function caSpec({ generation, duration, renewBefore, ...input }: CaInput, name: 
 }
 
 /** Copies of externally managed Secrets. */
-function copies(secrets: NonNullable<TlsInput["secrets"]>, cluster: Identity): CertificateSpec[] {
-  const given = ALIASES.filter((alias) => secrets[alias] !== undefined);
-  return given.map((alias) => givenCertificate(alias, leafSecretName(cluster, alias, "secrets")));
+function copies(tls: TlsInput, cluster: Identity): CertificateSpec[] {
+  const given = ALIASES.filter((alias) => tls.secrets![alias] !== undefined);
+  return given.map((alias) => givenCertificate(alias, leafSecretName(cluster, alias, "secrets"), tls.certificates));
+}
+
+/** The default is left out, so that writing it down changes nothing. */
+function generationOf({ generation = 1 }: { generation?: number | undefined } = {}): Pick<LeafSpec, "generation"> {
+  return generation === 1 ? {} : { generation };
 }
 
 /** A certificate that is issued elsewhere. The spec says only where members find it. */
-export function givenCertificate(alias: Alias, secretName: string): CertificateSpec {
+export function givenCertificate(
+  alias: Alias,
+  secretName: string,
+  listed: TlsInput["certificates"] = [],
+): CertificateSpec {
   return {
     alias,
     secretName,
+    ...generationOf(listed.find((each) => each.alias === alias)),
     commonName: "",
     subject: {},
     dnsNames: [],
@@ -192,6 +202,7 @@ function certificateSpec<A extends LeafAlias>(
     alias,
     issuerRef: tls.issuerRef && (input.issuerRef ?? tls.issuerRef),
     secretName: input.secretName ?? leafSecretName(cluster, alias, source),
+    ...generationOf(input),
     commonName,
     subject: subjectSpec(input.subject),
     duration,

@@ -160,7 +160,7 @@ function tlsOnHosts(tls: NonNullable<HostsConfig["tls"]>, hosts: HostsSpec, sepa
   const certificates = (["server", "peer", "client"] as const).map((alias) => {
     const folder = separate.includes(alias) ? alias : "server";
     return {
-      ...givenCertificate(alias, folder),
+      ...givenCertificate(alias, folder, tls.certificates),
       ...(folder === "client" ? NO_SANS : hostSans(hosts, tls)),
       privateKey: { algorithm: "RSA", encoding: "PKCS1", rotationPolicy: "Always" } as const,
     };

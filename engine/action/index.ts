@@ -18,10 +18,12 @@ export {
 export { restartingAll } from "./must-restart";
 export { withNewVolumes } from "./new-volumes";
 export {
+  type HandedClients,
   hasMaterial,
   hasTlsMembers,
   lookAt,
   renderingOf,
+  revocationsFor,
   type State,
   type UpdateRequest,
   wantedCluster,

@@ -1,13 +1,17 @@
-import { claimTemplateMetadata, type EtcdSpec, type OperationKind, type TlsSpec } from "../../config";
-import { holdsServer, PLAIN, stageOf, withHeldServer } from "../../manifests";
+import { claimTemplateMetadata, type EtcdSpec, type LeafAlias, type OperationKind, type TlsSpec } from "../../config";
+import { holdsServer, PLAIN, revocationsOf, stageOf, withHeldServer, withRevocations } from "../../manifests";
 import { type OwnerClaim, sharedManagers } from "../checks";
 import {
   type Cluster,
   contains,
+  early,
   type Observation,
   observe,
+  type RevocationRecord,
+  type Revocations,
   readBundle,
   readDeletedBundle,
+  readRevocations,
   withClaimTemplate,
 } from "../cluster";
 import type { LivePod, Ports, SecretMaterial } from "../ports";
@@ -56,6 +60,12 @@ export interface UpdateRequest extends OwnerClaim {
   previousOfFirstHalf?: EtcdSpec | undefined;
   /** One-time requests of earlier configs, which the ledger lacks if the cluster was lost. */
   earlier?: Request[] | undefined;
+  /** The copy in the driver's state, for a cluster that has lost its own. */
+  revocations?: RevocationRecord | undefined;
+  /** Whether the cluster was lost together with its record of certificates. */
+  isRebuilt?: boolean | undefined;
+  /** Only on hosts, whose spec has no applications: the certificates of this update and of the last one. */
+  clients?: { now: HandedClients; before: HandedClients; members: HandedClients; areSupplied: boolean } | undefined;
   /** Only in the first half, which knows the config of a failed first update: whether Pulumi's state lacks the workload. */
   isUnrecorded?: boolean | undefined;
   /** Only in an update: the kind that its preview determined, which cannot be derived from an unchanged config. */
@@ -66,6 +76,11 @@ export interface UpdateRequest extends OwnerClaim {
    */
   holder?: string;
 }
+
+/** A preview does not know the certificates that the update creates. They are PEM. */
+export type HandedClients = Partial<
+  Record<LeafAlias, { generation?: number | undefined; certificate?: string | undefined }>
+>;
 
 /** The cluster between two actions. */
 export interface State<P extends Ports = Ports> extends Predicted {
@@ -78,6 +93,8 @@ export interface State<P extends Ports = Ports> extends Predicted {
   bundle?: Trust | undefined;
   /** Whether members need the trust bundle, but it does not exist. */
   lacksBundle?: boolean;
+  /** Absent if neither the config nor the members have TLS. */
+  revocations?: Revocations | undefined;
 }
 
 /** Only in a preview: the effects of the plan so far, which the live cluster does not show. */
@@ -101,10 +118,11 @@ interface Predicted {
 
 /** Reads the state of the cluster. If somebody edited the member template, it counts as different from the update's. */
 export async function lookAt(cluster: Cluster, request: UpdateRequest, previous?: EtcdSpec): Promise<State> {
-  const [observed, live, ledger] = await Promise.all([
+  const [observed, live, ledger, revocations] = await Promise.all([
     observe(cluster),
     readBundle(cluster),
     (cluster.spec.auth ?? previous?.auth) ? readLedger(cluster, undefined) : undefined,
+    revocationsFor(cluster, request),
   ]);
   const running = mayGoBack(observed, cluster.spec)
     ? cluster.spec
@@ -112,14 +130,21 @@ export async function lookAt(cluster: Cluster, request: UpdateRequest, previous?
   const lacksBundle = live === undefined && hasTlsMembers(observed);
   const pem = lacksBundle ? await readDeletedBundle(cluster, observed.liveTls) : live;
   const bundle = pem === undefined ? undefined : { pem };
-  const rendering = renderingOf(request, { observation: observed, bundle });
+  const rendering = renderingOf(request, { observation: observed, bundle, revocations });
   const observation = await detectEdits(observed, rendering, isWritten(observed, request.spec, previous));
   const current = observation.cluster
     .withSpec(withSize(running, observed))
     .tolerating(endedAlarms(request.spec, previous));
   const lastTls = previous?.tls && { lastTls: previous.tls };
   const due = ledger?.mustRestart && { mustRestart: ledger.mustRestart };
-  return { observation: { ...observation, cluster: current, ...lastTls, ...due }, bundle, lacksBundle };
+  return { observation: { ...observation, cluster: current, ...lastTls, ...due }, bundle, lacksBundle, revocations };
+}
+
+/** The revocations, if the config or the members have TLS. */
+export async function revocationsFor(cluster: Cluster, request: UpdateRequest): Promise<Revocations | undefined> {
+  const workload = early(cluster.workload());
+  if (!request.spec.tls && !revocationsOf((await workload)?.templateAnnotations)) return undefined;
+  return readRevocations(cluster, workload, request.revocations);
 }
 
 /** Whether the update writes the workload for a reason other than its template or its metadata. */
@@ -135,13 +160,14 @@ function isWritten({ workload }: Observation, spec: EtcdSpec, previous: EtcdSpec
  */
 export function renderingOf(
   { spec: wanted, owner }: UpdateRequest,
-  { observation, bundle }: State,
+  { observation, bundle, revocations }: State,
   keepsHeld = wanted.tls?.pauseCAChange,
 ): Rendering {
   const spec = withSize(wanted, observation);
   const { liveTls } = observation;
-  const tls =
+  const mounted =
     spec.tls && keepsHeld && holdsServer(spec, liveTls) ? withHeldServer(spec, spec.tls) : (spec.tls ?? liveTls);
+  const tls = withRevocations(mounted, revocations?.list?.number);
   const offered = offeredDefaults(observation);
   return { spec, owner, offered, ...(tls && { tls }), ...(bundle && { trustRevision: revisionOf(bundle) }) };
 }

@@ -1,4 +1,4 @@
-import { certificateOf, heldSecretName } from "../../config";
+import { certificateOf, heldSecretName, type LeafAlias } from "../../config";
 import { holdsServer } from "../../manifests";
 import type { KubeCluster, KubeObservation } from "../cluster";
 import { anchorsOf, certificatesBeyond, chainsTo } from "../x509";
@@ -20,6 +20,8 @@ export interface CaChanges {
   changesCa: boolean;
   /** Whether members stop trusting some CA. */
   drops: boolean;
+  /** The clients whose old certificates members are about to refuse. */
+  revokes?: LeafAlias[];
   /** When the CA rotation began, if it is being reverted. Processes older than that already have the right files. */
   revertsSince?: number | undefined;
 }
@@ -73,7 +75,7 @@ export async function findRestart(
   // With the Recreate strategy, or a single-pod StatefulSet, no old pod is left while the new ones fail.
   const isAwaited = caChanges.changesCa && isBegun && notRolledOut(application) !== undefined;
   if (outdated.length === 0 && !isAwaited) return undefined;
-  const isAtRisk = endangered(outdated, caChanges).length > 0;
+  const isAtRisk = endangered(application, outdated, caChanges).length > 0;
   // A pause locks nobody out. It gives time to restart a workload by hand, or to deploy a fix waiting on this update.
   const isLeftToPeople = whyNotRolling(application) !== undefined || (isBegun && stuck !== undefined);
   const isVital = spec.tls?.pauseCAChange ? isAtRisk && !isLeftToPeople : isAtRisk || isAwaited;
@@ -82,9 +84,11 @@ export async function findRestart(
 
 /** The outdated pods that may lose access. */
 export function endangered(
+  { leaves }: Application,
   outdated: ApplicationPod[],
-  { changesCa, drops, revertsSince = 0 }: CaChanges,
+  { changesCa, drops, revertsSince = 0, revokes = [] }: CaChanges,
 ): ApplicationPod[] {
+  if (leaves.some(({ alias }) => revokes.includes(alias))) return outdated;
   if (!changesCa && !drops) return [];
   return outdated.filter(({ starts }) => starts.length === 0 || !(Math.max(...starts) <= revertsSince));
 }

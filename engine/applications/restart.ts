@@ -36,7 +36,13 @@ export async function restartApplication(cluster: KubeCluster, restart: Restart,
 async function canGoOn(cluster: KubeCluster, restart: Restart, caChanges: CaChanges): Promise<boolean> {
   if (caChanges.changesCa || restart.stuck === undefined) return false;
   const [application] = await readApplications(cluster, [restart.application]);
-  return endangered(outdatedPods(cluster.spec, application?.pods ?? [], restart.files, false), caChanges).length === 0;
+  return (
+    endangered(
+      restart.application,
+      outdatedPods(cluster.spec, application?.pods ?? [], restart.files, false),
+      caChanges,
+    ).length === 0
+  );
 }
 
 /**

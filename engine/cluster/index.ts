@@ -34,6 +34,18 @@ export { leaseName, platformPorts } from "./platform-ports";
 export { hasFormerPassword, hasOtherPassword } from "./previous-password";
 export { codeOf, Refusal, refuse } from "./refusal";
 export { type Replacement, type ReplacementRecord, readReplacement, writeReplacement } from "./replacement";
+export {
+  type ClientRecord,
+  type KnownCertificate,
+  type RevocationList,
+  type RevocationRecord,
+  type Revocations,
+  readRecord,
+  readRevocations,
+  unexpired,
+  writeList,
+  writeRecord,
+} from "./revocations";
 export { MADE_FOR } from "./secrets";
 export { readEarly, sharingReads, unshared } from "./shared-reads";
 export { isRegisteredAt, MOST_MEMBERS, namedOrdinal, ordinalOf, readSize, type Size } from "./size";

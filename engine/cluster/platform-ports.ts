@@ -1,6 +1,7 @@
 import { bootstrapName, type EtcdSpec, ledgerName } from "../../config";
 import { labels, SNAPSHOT_IN_USE, shutsOut } from "../../manifests";
 import type { KubePort, LedgerStore, LivePod, LockPort, MembersPort, PlatformPorts, Ports } from "../ports";
+import { revocationsOn } from "./revocation-store";
 import { certificatesOn } from "./secrets";
 
 /** The name of the Lease that identifies a cluster's running update. */
@@ -11,7 +12,13 @@ export function leaseName({ name }: Pick<EtcdSpec, "name">): string {
 export function platformPorts(ports: Ports): PlatformPorts {
   if (!("kube" in ports)) return ports;
   const { kube } = ports;
-  return { members: membersOn(kube), certificates: certificatesOn(kube), lock: lockOn(kube), ledger: ledgerOn(kube) };
+  return {
+    members: membersOn(kube),
+    certificates: certificatesOn(kube),
+    lock: lockOn(kube),
+    ledger: ledgerOn(kube),
+    revocations: revocationsOn(kube),
+  };
 }
 
 function membersOn(kube: KubePort): MembersPort {

@@ -1,4 +1,13 @@
-import { backupJobName, bootstrapName, type CodedProblem, codedProblem, keyName, restoreJobName } from "../../config";
+import {
+  backupJobName,
+  bootstrapName,
+  type CodedProblem,
+  codedProblem,
+  issuedRecordName,
+  keyName,
+  restoreJobName,
+  revocationsName,
+} from "../../config";
 import {
   type Bootstrap,
   closedBootstrap,
@@ -145,6 +154,9 @@ export async function forgetCluster(cluster: KubeCluster): Promise<void> {
   if (workload && !isBeingDeleted(workload)) return;
   await ports.kube.delete("v1", "ConfigMap", spec.namespace, bootstrapName(spec));
   await ports.kube.delete("coordination.k8s.io/v1", "Lease", spec.namespace, leaseName(spec));
+  // Revocations outlive the cluster, for one that is created again with the same CA.
+  if (!(await cluster.get("v1", "ConfigMap", revocationsName(spec))))
+    await ports.kube.delete("v1", "ConfigMap", spec.namespace, issuedRecordName(spec));
   if (spec.backup || spec.rollout.recover !== undefined) await deleteJobs(cluster);
 }
 

@@ -1,7 +1,7 @@
 import { CodedError, type EtcdSpec, same } from "../../config";
 import { finalStage } from "../../manifests";
 import { deletedObjects, lastBackup, supportingObjectsOf, type TrustOutputs, trustOutputs } from "../checks";
-import { Cluster, early, isOnKubernetes, type KubeCluster } from "../cluster";
+import { Cluster, early, isOnKubernetes, type KubeCluster, type RevocationRecord, readRecord } from "../cluster";
 import { closeBootstrap, guardBootstrap, markVolumes, removeBackupAccount } from "../data";
 import { LEFT_ALARMS } from "../hosts";
 import type { Compared } from "../members";
@@ -29,6 +29,8 @@ export interface Finish {
   dates: Dates | undefined;
   /** A sentence on when the next update is due. */
   due: string | undefined;
+  /** With TLS: a copy for the driver's state, from which a lost cluster gets its revocations back. */
+  revocations: RevocationRecord | undefined;
   /** The driver must fail with these, once the rest of its work is done. */
   outages: Outage[];
 }
@@ -58,11 +60,12 @@ export async function finishUpdate(cluster: Cluster<DriverPorts<Ports>>, request
   const outlook = early(
     cluster.retry("the dates of certificates and snapshots", async () => {
       const viewed: Cluster = new Cluster(viewOf(ports), spec);
-      const [dates, { terms, notices }] = await Promise.all([
+      const [dates, { terms, notices }, revocations] = await Promise.all([
         isOnKubernetes(viewed) ? readDates(viewed) : undefined,
         checkCertificates(viewed, readLifetimes(viewed, request), spec, isUnchanged && !request.hadSteps),
+        spec.tls && readRecord(viewed),
       ]);
-      return { dates, due: dueOf(spec, terms, ports.clock.now()), near: textsOf(notices, "outage") };
+      return { dates, revocations, due: dueOf(spec, terms, ports.clock.now()), near: textsOf(notices, "outage") };
     }),
   );
   const facts = (isOnKubernetes(cluster) && (await settle(cluster, verified, request))) || verified;

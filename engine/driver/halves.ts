@@ -67,7 +67,15 @@ export async function previewSecondHalf(
   const finalCas = hasFinalCas ? spec.tls && state.trust?.settled : undefined;
   const leaves = isReadOnly ? state.leaves : await givenLeaves(new Cluster(ports, spec));
   const renewed = leaves !== undefined && !same(state.leaves, leaves);
-  const request = { spec, owner, finalCas, leaves, renewed, formerTls: pausedFrom ?? finished.tls };
+  const request = {
+    spec,
+    owner,
+    isRebuilt: whole.isRebuilt,
+    finalCas,
+    leaves,
+    renewed,
+    formerTls: pausedFrom ?? finished.tls,
+  };
   return { ...(await (isReadOnly ? previewReadOnly : previewRollout)(ports, request, previousOf(whole))), request };
 }
 

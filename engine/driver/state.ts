@@ -29,6 +29,8 @@ export interface WholeRequest extends RebuildRequest {
   state: UpdateState;
   /** Whether the members form a new cluster, so that the last config says nothing about them. */
   isNew?: boolean | undefined;
+  /** See `UpdateRequest`. */
+  isRebuilt?: boolean | undefined;
 }
 
 export type AskedUpdate = Omit<WholeRequest, "state">;
@@ -36,9 +38,10 @@ export type AskedUpdate = Omit<WholeRequest, "state">;
 /** The request for a new cluster. Without a previous config, the engine lets members without data start. */
 export function rebuilding<Request extends WholeRequest>(request: Request, rebuild: Rebuild | undefined): Request {
   const { spec } = request;
-  if (!rebuild || rebuild.restores) return request;
+  if (!rebuild) return request;
+  if (rebuild.restores) return { ...request, isRebuilt: true };
   const { restore: _, ...backup } = spec.backup ?? {};
-  return { ...request, spec: spec.backup ? { ...spec, backup } : spec, isNew: true };
+  return { ...request, spec: spec.backup ? { ...spec, backup } : spec, isNew: true, isRebuilt: true };
 }
 
 export function previousOf({ state, isNew }: WholeRequest): EtcdSpec | undefined {

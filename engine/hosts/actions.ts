@@ -1,5 +1,5 @@
 import type { EtcdSpec, LeafSpec, OperationKind } from "../../config";
-import type { Action, UpdateRequest } from "../action";
+import type { Action, HandedClients, UpdateRequest } from "../action";
 import { lowerQuotaProblems } from "../checks";
 import { Cluster, observe, refuse } from "../cluster";
 import { NO_SPACE, readHealth } from "../members";
@@ -19,15 +19,21 @@ import {
   removeUnused,
   restoreFiles,
   restoreStep,
+  withStoredList,
   writeFirstTls,
 } from "./tls";
 
 /** An update of hosts. */
-export interface HostsRequest extends HostsClaim, HandedTls, Pick<UpdateRequest, "planned"> {
+export interface HostsRequest extends HostsClaim, HandedTls, Pick<UpdateRequest, "planned" | "revocations"> {
   /** The name of the process that runs the update; see `UpdateRequest`. */
   holder?: string;
   /** With `tls.pauseCAChange`: a server certificate from each previous generation of `tls.ca`. */
   formerLeaves?: HandedLeaf[] | undefined;
+  /** The certificates of `tls.clients`, and those of the last update. */
+  applications?: HandedClients | undefined;
+  earlierApplications?: HandedClients | undefined;
+  /** Whether the program supplies the certificates. */
+  areSupplied?: boolean | undefined;
   /** The server certificate requested from `tls.ca`. A preview knows this before the certificate exists. */
   ownServer?: LeafSpec | undefined;
   /** Only while `adopt` is true: the program's arguments, used to print a corrected block of arguments. */
@@ -89,7 +95,8 @@ export const install: Action<HostsWork, OperationKind | undefined> = {
     return { steps: lost.flatMap(restoreStep), mends: lost.length > 0, result: undefined };
   },
 
-  async run({ previous, journal }, { cluster, request, presence }) {
+  async run(running, { cluster, request, presence }) {
+    const { previous, journal } = running;
     const {
       spec,
       ports: { hosts },
@@ -97,7 +104,8 @@ export const install: Action<HostsWork, OperationKind | undefined> = {
     const { facts, start, isKnown } = presence;
     if (start === "continue") await closeHosts(hosts, spec, hostsToClose(spec, facts, isKnown));
     const writeTls = () => writeFirstTls(cluster, request);
-    await installMembers(cluster, hosts, presence, { owner: request.owner, running: previous ?? spec, writeTls });
+    const tls = start === "continue" ? spec.tls : await withStoredList(running);
+    await installMembers(cluster, hosts, presence, { owner: request.owner, running: previous ?? spec, tls, writeTls });
     await restoreFiles(hosts, journal);
     const steps = installPlan(presence);
     if (start !== "bootstrap" && (steps.length > 0 || hasLostMajority(spec, presence))) assertData(spec, presence);

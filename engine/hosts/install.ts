@@ -3,6 +3,7 @@ import {
   BRIDGE,
   closedBootstrap,
   finalStage,
+  type MemberTls,
   openBootstrap,
   PLAIN,
   type Stage,
@@ -22,6 +23,8 @@ export interface Provisioning {
   owner: string;
   /** The spec with which the other members run. */
   running: EtcdSpec;
+  /** The TLS settings of members that start together. */
+  tls: MemberTls | undefined;
   /** Writes the certificates and CAs of the config to all hosts. Returns the revision of the trust bundle. */
   writeTls(): Promise<string | undefined>;
 }
@@ -78,7 +81,7 @@ async function installAll(
   cluster: HostsCluster,
   hosts: HostsPort,
   presence: ClusterPresence,
-  { owner, writeTls }: Provisioning,
+  { owner, tls, writeTls }: Provisioning,
 ): Promise<void> {
   const { ports, platform, spec } = cluster;
   const { start, facts } = presence;
@@ -93,7 +96,7 @@ async function installAll(
   const first = isSuccessor(presence)
     ? { ...spec, namespace: `${spec.namespace}-${Math.round(ports.clock.now())}` }
     : spec;
-  const rendering = { spec: first, owner, tls: spec.tls, trustRevision: await writeTls() };
+  const rendering = { spec: first, owner, tls, trustRevision: await writeTls() };
   await hosts.writeBootstrap(
     names(facts),
     start === "bootstrap" ? openBootstrap(spec, final.peer) : closedBootstrap(spec),

@@ -17,7 +17,7 @@ import { renderStage } from "../restarts";
 import { chainsTo } from "../x509";
 import type { HostsWork } from "./actions";
 import { closeHosts, hostsToClose } from "./bootstrap";
-import { foldersOf, hostsThatKeep, writeFirstTls } from "./tls";
+import { foldersOf, hostsThatKeep, withStoredList, writeFirstTls } from "./tls";
 import { mountProblems } from "./unit-faults";
 
 /**
@@ -43,7 +43,7 @@ export const installFiles: Action<HostsWork> = {
     const { spec, ports } = cluster;
     const stopsAll = ledger.restoring !== undefined || dueSource({ due }) !== undefined;
     const isBare = presence.start === "restore" || (stopsAll && (await hasLostTls(observation, cluster)));
-    const { stage, ...tls } = await (isBare ? firstTemplate(work) : currentTemplate(observation, work));
+    const { stage, ...tls } = await (isBare ? firstTemplate(running, work) : currentTemplate(observation, work));
     await ports.members.setTemplate(renderStage({ spec, owner: request.owner, ...tls }, stage, true));
     await closeHosts(ports.hosts, spec, hostsToClose(spec, presence.facts, true));
   },
@@ -79,8 +79,8 @@ async function hasLostTls({ liveTls: tls }: Observation, cluster: HostsCluster):
 }
 
 /** No member has data, or none could restart as it is, so the config's TLS settings apply immediately. */
-async function firstTemplate({ cluster, request }: HostsWork): Promise<Template> {
-  const { tls } = cluster.spec;
+async function firstTemplate(update: Update, { cluster, request }: HostsWork): Promise<Template> {
+  const tls = await withStoredList(update);
   return { stage: finalStage(cluster.spec), tls, trustRevision: await writeFirstTls(cluster, request) };
 }
 

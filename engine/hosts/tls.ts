@@ -1,5 +1,6 @@
 import type { EtcdSpec } from "../../config";
-import { type MemberTls, trustRevision } from "../../manifests";
+import { type MemberTls, trustRevision, withRevocations } from "../../manifests";
+import { revocationsFor, type Update } from "../action";
 import { awaitServing } from "../certificates";
 import { type Cluster, type Journal, observe, writeBundle } from "../cluster";
 import type { PlanStep } from "../plan";
@@ -46,6 +47,12 @@ export async function writeFirstTls(
   await writeBundle(cluster, union(ca));
   for (const folder of foldersOf(spec)) await writeLeaf(cluster, folder, leaves[folder]!);
   return trustRevision(union(ca));
+}
+
+/** The config's TLS settings for members that do not run yet. They refuse what an earlier cluster has revoked. */
+export async function withStoredList({ cluster, request }: Update): Promise<MemberTls | undefined> {
+  const { tls } = request.spec;
+  return tls && withRevocations(tls, (await revocationsFor(cluster, request))?.list?.number);
 }
 
 /** Writes changed certificates to the hosts. Members read them at every handshake, so they serve them immediately. */

@@ -111,6 +111,8 @@ export function purposeText(purpose: Purpose): string {
       return "members trust both the old and the new CA";
     case "admit-names":
       return "members admit more client names";
+    case "revoke":
+      return "members refuse the revoked certificates, and close their connections";
     case "prepare":
       return "members prepare for their new certificates";
     case "mount-new-secrets":

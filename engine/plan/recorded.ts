@@ -244,6 +244,12 @@ function singleWords(step: SingleStep): string {
       return "add the CA that members serve to ca.crt in the Secrets of clients";
     case "restart-application":
       return `restart the application ${step.application}`;
+    case "retire":
+      return `note which ${step.alias} certificates to revoke`;
+    case "revoke-client":
+      return `revoke the old ${step.alias} certificates`;
+    case "restore-revocations":
+      return "restore the revocation list";
     case "delete-probes":
       return "delete the throwaway certificate that an interrupted update left behind";
     case "delete-secrets":

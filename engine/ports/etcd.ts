@@ -222,7 +222,7 @@ export interface MemberAddress extends PodAddress {
 export interface ProbeTarget {
   /** Default: the client port. */
   port?: number;
-  protocol: "http" | "grpc";
+  protocol: "http" | "grpc" | "metrics";
 }
 
 /** An etcd user. */

@@ -275,6 +275,7 @@ export const PLAIN_READS = {
   certificates: ["leaf", "bundle"],
   lock: [],
   ledger: [],
+  revocations: ["read", "lists"],
 } as const satisfies {
   [Port in Exclude<keyof AllPorts, "clock" | "reads" | "report" | "events" | "tls" | "root">]: (keyof AllPorts[Port])[];
 };

@@ -1,5 +1,5 @@
 import type { Alias, EtcdSpec } from "../../config";
-import type { KubeObject } from "../../manifests";
+import type { KubeObject, ListFiles } from "../../manifests";
 
 /** The ports that an update needs on every platform. */
 export interface PlatformPorts {
@@ -7,6 +7,7 @@ export interface PlatformPorts {
   certificates: CertificateStore;
   lock: LockPort;
   ledger: LedgerStore;
+  revocations: RevocationStore;
 }
 
 /** The workload object, as the API server returns it. */
@@ -166,4 +167,15 @@ export interface LedgerStore {
   read(cluster: Named): Promise<{ text: string | undefined; place: string }>;
   /** `inUse`: the snapshot that retention must keep. */
   write(cluster: Named, text: string, inUse: string | undefined): Promise<void>;
+}
+
+/** The record of the clients' certificates, and the revocation list that members read. */
+export interface RevocationStore {
+  /** `place`: a human-readable description of where the record is stored. */
+  read(cluster: Named): Promise<{ text: string | undefined; place: string }>;
+  write(cluster: Named, text: string): Promise<void>;
+  /** Each copy of the list: one for all members, or one on every host. */
+  lists(cluster: Named): Promise<(ListFiles | undefined)[]>;
+  /** Atomic: members see either the old list or the new. */
+  writeList(cluster: Named, files: ListFiles): Promise<void>;
 }

@@ -1,4 +1,4 @@
-import type { EtcdSpec, IssuerRef, Minor } from "../../config";
+import type { EtcdSpec, IssuerRef, LeafAlias, Minor } from "../../config";
 import type { Stage } from "../../manifests";
 import type { AccountChange } from "./etcd";
 
@@ -62,7 +62,7 @@ export type Purpose =
   | { kind: "admission" | "undo-edit"; workload: string }
   | { kind: NonNullable<RollingRestart["reason"]> }
   | { kind: "admit-names" | "prepare" | "take-over" | "load-bundle" | "config" | "finish" }
-  | { kind: "end-watches" }
+  | { kind: "end-watches" | "revoke" }
   | { kind: "revive" | "repair-unfit" | "relay" };
 
 /**
@@ -136,6 +136,8 @@ type TlsStep =
   | { kind: "copy-secret" | "renew-secret"; secret: string; from: string }
   | { kind: "restore-metadata"; object: { kind: string; name: string } }
   | { kind: "restart-application"; application: string }
+  | { kind: "retire" | "revoke-client"; alias: LeafAlias }
+  | { kind: "restore-revocations" }
   | {
       kind:
         | "await-certificates"

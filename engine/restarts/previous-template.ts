@@ -4,6 +4,7 @@ import {
   finalStage,
   type KubeObject,
   OWNER,
+  revocationsOf,
   stageOf,
   TEMPLATE_HASH,
   TLS_SETTINGS,
@@ -65,9 +66,11 @@ function renderedAgain(
   const last = previous && previous.hosts?.user === hosts?.user ? [{ ...previous, replicas, storage }] : [];
   const { [TRUST_REVISION]: trustRevision, [TEMPLATE_HASH]: hash } = annotations;
   const candidates = [...last, current].flatMap((spec) =>
-    [spec.tls, rendering.tls].map(
-      (tls): Rendering => ({ spec, owner, offered, ...(tls && { tls }), ...(trustRevision && { trustRevision }) }),
-    ),
+    [spec.tls, rendering.tls]
+      .map((tls) => tls && { ...tls, revocations: revocationsOf(annotations) })
+      .map(
+        (tls): Rendering => ({ spec, owner, offered, ...(tls && { tls }), ...(trustRevision && { trustRevision }) }),
+      ),
   );
   const found = stage && hash ? candidates.find((each) => hashOf(each, stage) === hash) : undefined;
   return stage && found && renderStage({ ...found, ...change }, stage, !sameStage(stage, finalStage(found.spec)));

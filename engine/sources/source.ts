@@ -9,6 +9,8 @@ export interface LeafRequest {
   previous?: EtcdSpec | undefined;
   /** The final trust bundle (PEM); absent until it is known. */
   finalCas?: string | undefined;
+  /** The keys whose certificates are revoked, or about to be. */
+  spentKeys?: Promise<string[]> | string[] | undefined;
 }
 
 /** Finds the CA of an issuer, PEM; undefined if that is not known. */

@@ -11,7 +11,7 @@ import { CERT_MANAGER, type KubeObject, renderCertificates } from "../../manifes
 import { awaitCertificates, checkMaterial, checkNames, lifetimeFault, purposesIn } from "../certificates";
 import { contains, type Journal, type KubeCluster, readBundle } from "../cluster";
 import type { PlanStep } from "../plan";
-import { certificatesOf, haveSameSigner, oldCaWarnings } from "../x509";
+import { certificatesOf, haveSameSigner, keyIdOf, oldCaWarnings } from "../x509";
 import { RenewedChains } from "./ending-chain";
 import { peekIssuer } from "./issuer-ca";
 import { keptCertificates } from "./issuer-outage";
@@ -22,7 +22,7 @@ import type { LeafRequest } from "./source";
 /** The certificate steps that are needed beyond Pulumi's own resources. Changes nothing. */
 export async function previewCertificates(
   cluster: KubeCluster,
-  { previous, finalCas }: LeafRequest,
+  { previous, finalCas, spentKeys }: LeafRequest,
 ): Promise<PlanStep[]> {
   const { spec } = cluster;
   if (!previous?.tls) return [];
@@ -39,7 +39,8 @@ export async function previewCertificates(
     const outdated =
       finalCas !== undefined && isLeftAlone(previous, certificate) && (await stale(cluster, certificate, finalCas));
     const failed = failures.flat().includes(certificate);
-    const isDue = rotated.includes(certificate) || Boolean(outdated) || failed;
+    const isSpent = !isChanged(previous, certificate) && (await hasSpentKey(cluster, certificate, spentKeys));
+    const isDue = rotated.includes(certificate) || Boolean(outdated) || failed || isSpent;
     const next = isDue || (isLeftAlone(previous, certificate) && (await chains.predict(certificate)));
     if (next === true) steps.push(reissueStep(rendered));
     else if (next && !steps.some((step) => isDeepStrictEqual(step, next))) steps.push(next);
@@ -56,7 +57,9 @@ export function reissueSteps(previous: EtcdSpec, spec: EtcdSpec): PlanStep[] {
   const due = pairs(spec).filter(({ certificate }) => {
     const before = certificateOf(previous.tls, certificate.alias);
     const differs =
-      before?.duration !== certificate.duration || before?.privateKey.encoding !== certificate.privateKey.encoding;
+      before?.generation !== certificate.generation ||
+      before?.duration !== certificate.duration ||
+      before?.privateKey.encoding !== certificate.privateKey.encoding;
     return isRotated || (differs && isLeftAlone(previous, certificate));
   });
   return due.map(({ rendered }) => reissueStep(rendered));
@@ -69,7 +72,7 @@ export function reissueSteps(previous: EtcdSpec, spec: EtcdSpec): PlanStep[] {
  */
 export async function syncCertificates(
   cluster: KubeCluster,
-  { previous, finalCas }: LeafRequest,
+  { previous, finalCas, spentKeys }: LeafRequest,
   journal: Journal,
 ): Promise<boolean> {
   const { spec } = cluster;
@@ -114,7 +117,8 @@ export async function syncCertificates(
     ]);
     if (unseen) replaced.set(certificate, unseen);
     const isKept = token === undefined && previous !== undefined && isLeftAlone(previous, certificate);
-    const because = fault ?? (isKept ? await chains.cause(certificate, journal) : undefined);
+    const spent = (await hasSpentKey(cluster, certificate, spentKeys)) ? "its key is revoked" : undefined;
+    const because = spent ?? fault ?? (isKept ? await chains.cause(certificate, journal) : undefined);
     return token === undefined && because === undefined ? undefined : { token, because };
   });
   if (!wereIssued(previous)) await rememberRotation(cluster);
@@ -170,7 +174,9 @@ function renderedOf(spec: EtcdSpec, { alias }: LeafSpec): KubeObject | undefined
 /** Whether a Certificate is missing, or differs in a field of the spec. Fields that others add are ignored. */
 export async function isEdited(cluster: KubeCluster, rendered: KubeObject): Promise<boolean> {
   const live = await cluster.get(CERT_MANAGER, "Certificate", rendered.metadata.name);
-  return !live || !contains(live.spec, rendered.spec);
+  // Certificates of earlier releases lack this field, and get it with the next apply.
+  const { revisionHistoryLimit: _, ...wanted } = rendered.spec as Record<string, unknown>;
+  return !live || !contains(live.spec, wanted);
 }
 
 function same(a: unknown, b: unknown): boolean {
@@ -187,6 +193,21 @@ async function stale(cluster: KubeCluster, certificate: LeafSpec, finalCas: stri
   );
 }
 
+async function hasSpentKey(
+  cluster: KubeCluster,
+  { secretName }: LeafSpec,
+  keys: LeafRequest["spentKeys"],
+): Promise<boolean> {
+  const spent = (await keys) ?? [];
+  const [leaf] = spent.length > 0 ? certificatesOf((await cluster.secret(secretName))?.certificate ?? "") : [];
+  return leaf !== undefined && spent.includes(keyIdOf(leaf));
+}
+
+/** Whether cert-manager replaces a certificate of the last update by itself. */
+function isChanged(previous: EtcdSpec, certificate: LeafSpec): boolean {
+  return certificateOf(previous.tls, certificate.alias) !== undefined && !isLeftAlone(previous, certificate);
+}
+
 /** Whether cert-manager keeps the certificate, because it ignores all fields that changed since the last update. */
 function isLeftAlone(previous: EtcdSpec, certificate: LeafSpec): boolean {
   const before = certificateOf(previous.tls, certificate.alias);
@@ -198,6 +219,6 @@ function isLeftAlone(previous: EtcdSpec, certificate: LeafSpec): boolean {
 
 /** The fields, apart from the duration, whose change makes cert-manager reissue a certificate. */
 function actedOn(certificate: LeafSpec) {
-  const { privateKey, renewBefore: _renewBefore, duration: _duration, ...rest } = certificate;
+  const { privateKey, renewBefore: _renewBefore, duration: _duration, generation: _generation, ...rest } = certificate;
   return { ...rest, algorithm: privateKey.algorithm, size: privateKey.size };
 }

@@ -25,6 +25,7 @@ import { lackingSecrets, repairCaFiles } from "./ca-files";
 import { caReaders, judgeCaReaders } from "./ca-readers";
 import { copyOldServerCert, replacesServerCa } from "./held-server";
 import { reissueCertificates } from "./leaves";
+import { revokedClients } from "./revocation";
 
 /** Refuses, before anything changes, a CA rotation that would lock out a declared application. */
 export const checkApplications: Check<Trust | undefined> = kubeCheck(async (planning, finalCas) => {
@@ -85,7 +86,8 @@ export const restartApplications: KubeAction<Trust | undefined> = {
     if (declaredWorkloads(cluster.spec).length === 0) return;
     const { observation, bundle } = await running.look();
     const { caChanges, due } = await cluster.retry("the applications to be read", async () => {
-      const caChanges = await readCaChanges(observation, { bundle: bundle?.pem ?? "", finalCas: finalCas?.pem ?? "" });
+      const cas = await readCaChanges(observation, { bundle: bundle?.pem ?? "", finalCas: finalCas?.pem ?? "" });
+      const caChanges = { ...cas, revokes: (await revokedClients(running)).retired };
       const found = await Promise.all(
         (await readApplications(cluster)).map((each) => findRestart(cluster, each, caChanges)),
       );
@@ -115,7 +117,8 @@ async function predictRestarts(planning: Planning<KubePorts>, finalCas: Trust | 
   const isReissued = (await writeOf(certificateOf(cluster.spec.tls, "server")!)) === "certificate";
   const found = await readCaChanges(observation, { bundle: bundle?.pem ?? "", finalCas: staying }, isReissued);
   const changesCa = found.changesCa || planning.did(copyOldServerCert);
-  const caChanges: CaChanges = { ...found, changesCa, drops: casNotIn(bundle, finalCas ?? bundle).length > 0 };
+  const { retired: revokes } = await revokedClients(planning);
+  const caChanges: CaChanges = { ...found, changesCa, revokes, drops: casNotIn(bundle, finalCas ?? bundle).length > 0 };
   const getsNewCa =
     isReissued && (planning.did(copyOldServerCert) || classify(planning.previous, cluster.spec).issuerChanged);
   const mended = planning.partsOf(repairCaFiles).some(({ steps }) => steps?.length)

@@ -35,4 +35,12 @@ export {
   repairTrust,
   withMissingCas,
 } from "./repair";
+export {
+  enforcementFaults,
+  readsList,
+  restoreRevocations,
+  retireCertificates,
+  revokeCertificates,
+  revokedClients,
+} from "./revocation";
 export { planFinal, rollToConfig, rollToNewSecrets, rollToTrustBundle } from "./rolling-restarts";

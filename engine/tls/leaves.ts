@@ -1,5 +1,5 @@
 import { applicationOf, classify, type EtcdSpec, heldSecretName } from "../../config";
-import { type Action, hasTlsMembers, type KubeAction, type Update } from "../action";
+import { type Action, hasTlsMembers, type KubeAction, revocationsFor, type Update } from "../action";
 import {
   awaitServing,
   type CertificateSecret,
@@ -11,7 +11,7 @@ import {
   writePlaceholders,
 } from "../certificates";
 import { assertSecretPermissions } from "../checks";
-import { unshared } from "../cluster";
+import { early, unshared } from "../cluster";
 import { guardBootstrap } from "../data";
 import type { PlanStep } from "../plan";
 import type { KubePorts } from "../ports";
@@ -20,6 +20,7 @@ import { deleteProbes, hasProbes, reissueSteps, sourceOf } from "../sources";
 import type { Trust } from "../x509";
 import { copyOldServerCert, heldStep, keepsOldServerCert, refreshReleased, servesOldServerCert } from "./held-server";
 import { mountsOtherSecrets } from "./mounts";
+import { spentKeys } from "./revocation";
 
 /** Deletes the test certificates that a killed update left behind. */
 export const deleteTestCertificates: KubeAction = {
@@ -76,8 +77,14 @@ export const reissueCertificates: KubeAction<Trust | undefined, boolean | undefi
   sharesReads: true,
   readOnly: "assume",
 
-  async plan({ cluster, previous }, finalCas) {
-    const steps = await sourceOf(cluster.spec).preview(cluster, { previous, finalCas: finalCas?.pem });
+  async plan(planning, finalCas) {
+    const { cluster, previous } = planning;
+    const spent = spentKeys((await planning.look()).revocations);
+    const steps = await sourceOf(cluster.spec).preview(cluster, {
+      previous,
+      finalCas: finalCas?.pem,
+      spentKeys: spent,
+    });
     return { steps, result: steps.length > 0 };
   },
 
@@ -86,8 +93,11 @@ export const reissueCertificates: KubeAction<Trust | undefined, boolean | undefi
     return { steps, result: steps.length > 0 };
   },
 
-  run: ({ cluster, previous, journal }, finalCas) =>
-    sourceOf(cluster.spec).sync(cluster, { previous, finalCas: finalCas?.pem }, journal),
+  run({ cluster, request, previous, journal }, finalCas) {
+    const stored = cluster.retry("the revocations to be read", () => revocationsFor(cluster, request));
+    const spent = early(stored.then(spentKeys));
+    return sourceOf(cluster.spec).sync(cluster, { previous, finalCas: finalCas?.pem, spentKeys: spent }, journal);
+  },
 };
 
 /** Copies the members' current certificates to the spec's Secret names, so that a rolling restart can mount them. */

@@ -1,5 +1,5 @@
 import { type EtcdSpec, restartingKeys } from "../../config";
-import { FOREIGN_TEMPLATE, TEMPLATE_HASH, TRUST_REVISION } from "../../manifests";
+import { FOREIGN_TEMPLATE, revocationsOf, TEMPLATE_HASH, TRUST_REVISION } from "../../manifests";
 import type { Observation } from "../cluster";
 import type { PlanStep, Purpose, RollingRestart } from "../plan";
 import {
@@ -29,6 +29,7 @@ export function withPurposes({ rollingRestarts }: Plan, given: RestartContext): 
     const found: Purpose[] = [
       ...(changesStage ? [{ kind: "stage", to: planned.rolling.to } as const] : []),
       ...trustPurposes(planned.rolling, given),
+      ...(hasOlderList(planned.rolling, given) ? [{ kind: "revoke" } as const] : []),
       ...configPurposes(planned.rolling, given),
       ...foreignPurposes(given),
       ...(index === 0 && pods.some(({ uid }) => mustRestart.includes(uid)) ? [{ kind: "end-watches" } as const] : []),
@@ -49,6 +50,11 @@ function trustPurposes({ reason }: RollingRestart, given: RestartContext): Purpo
 
 function hasOtherTrust({ observation: { pods }, rendering: { trustRevision } }: RestartContext): boolean {
   return pods.some(({ annotations }) => (annotations[TRUST_REVISION] ?? trustRevision) !== trustRevision);
+}
+
+function hasOlderList({ to }: RollingRestart, { observation: { pods }, rendering: { tls } }: RestartContext): boolean {
+  const wanted = to.peer === "plain" ? 0 : (tls?.revocations ?? 0);
+  return pods.some(({ annotations }) => (revocationsOf(annotations) ?? 0) < wanted);
 }
 
 function configPurposes({ reason }: RollingRestart, { previous, rendering: { spec } }: RestartContext): Purpose[] {

@@ -16,3 +16,9 @@ export async function comingRevision(planning: Planning): Promise<{ trustRevisio
   const keepsFurtherCas = isDeepStrictEqual(previous?.tls?.trustedCAs, request.spec.tls.trustedCAs);
   return isHidden && !(keepsIssuers && keepsFurtherCas) ? {} : { trustRevision: revisionOf(bundle) };
 }
+
+/** The number of the revocation list at the end of the plan, if members read one. */
+export async function comingRevocations(planning: Planning): Promise<{ revocations?: number }> {
+  const { list } = (await planning.look()).revocations ?? {};
+  return list && planning.request.spec.tls ? { revocations: list.number } : {};
+}

@@ -3,11 +3,12 @@ import {
   type EtcdSpec,
   fixedProblems,
   type OperationKind,
+  revocableLeaves,
   SUPPLIED_CA,
   strangerProblems,
   withoutCode,
 } from "../../config";
-import type { Action, Update } from "../action";
+import type { Action, Update, UpdateRequest } from "../action";
 import { assertServerIsNoUser, historyProblems } from "../checks";
 import { Cluster, Journal, refuse, withLease } from "../cluster";
 import {
@@ -47,6 +48,7 @@ import {
 import type { PlanStep } from "../plan";
 import type { HostsPorts } from "../ports";
 import { DESTRUCTIVE } from "../requests";
+import { restoreRevocations, retireCertificates, revokeCertificates } from "../tls";
 import { anchorsOf, certificatesOf, commonNameOf, type Trust } from "../x509";
 import { mentionOutage } from "./checks";
 import { Execution } from "./execution";
@@ -71,6 +73,8 @@ export interface HostsPreview extends Preview {
 async function reconcileMembership(update: Update, work: HostsWork): Promise<void> {
   const { start, facts, isKnown } = work.presence;
   await update.do(takeOwnership, work);
+  // A member that is about to start needs the list, and new hosts get their certificates before the first half.
+  if (update.request.spec.tls) await update.do(restoreRevocations).then(() => update.do(retireCertificates));
   const runs = start === "continue" && !isForming(facts, isKnown) && !facts.some(({ isForeign }) => isForeign);
   if (!runs && start !== "restore") return;
   if ((await update.reviewRequests(DESTRUCTIVE)).ends) return;
@@ -100,6 +104,8 @@ async function updateHosts(update: Update, work: HostsWork): Promise<OperationKi
     (await putBackFirst(update, work)) ??
     (await update.do(rescueStranded, work)) ??
     (await update.do(wholeUpdate, { firstHalf }));
+  // The certificates that a preview does not know yet are not among those to revoke.
+  if (work.isEarly && work.presence.start === "continue") await update.do(revokeCertificates);
   await update.do(close, work);
   await update.do(settleHosts);
   // New certificates from a trusted CA do not change the spec, so comparing specs does not detect them.
@@ -175,7 +181,7 @@ export async function previewHosts(
   }
   refuse(await toolProblems(cluster));
   const presence = await readPresence(ports, { ...request, spec }, earlier?.spec);
-  const planner = new Planner(cluster, { spec, owner: request.owner }, previousOf(presence, earlier));
+  const planner = new Planner(cluster, updateRequest(spec, request), previousOf(presence, earlier));
   // Hosts join, and restores run, before the other checks of the members.
   if (presence.start !== "bootstrap") refuse(historyProblems({ pods: await cluster.pods() }, spec, planner.previous));
   if (!isEarly)
@@ -231,17 +237,23 @@ export async function carryOutHosts(
     const presence = await readPresence(guarded, request, earlier?.spec);
     const previous = previousOf(presence, earlier);
     const cluster = new Cluster(guarded, spec);
-    const execution = new Execution(
-      cluster,
-      { spec, owner: request.owner, planned: request.planned },
-      previous,
-      journal,
-    );
+    const execution = new Execution(cluster, updateRequest(spec, request), previous, journal);
     await checkGivenCertificates(cluster, request, presence.start === "continue");
     const held = await withOldServer(cluster, request);
     const { operation } = await hostsSequence(execution, { cluster, request: held.request, presence });
     return outcomeOf(execution, operation);
   });
+}
+
+function updateRequest(spec: EtcdSpec, request: HostsRequest): UpdateRequest {
+  const { owner, planned, revocations, applications, earlierApplications: before = {}, areSupplied = false } = request;
+  const { client, ...members } = request.leaves;
+  const [root] = revocableLeaves(spec.tls);
+  const now = {
+    ...(root && { client: { generation: root.generation, certificate: client?.certificate } }),
+    ...applications,
+  };
+  return { spec, owner, planned, revocations, clients: { now, before, members, areSupplied } };
 }
 
 function previousOf({ start }: ClusterPresence, earlier: EarlierHosts | undefined): EtcdSpec | undefined {

@@ -2,9 +2,11 @@ import {
   bootstrapName,
   bundleCopyName,
   heldSecretName,
+  issuedRecordName,
   ledgerName,
   migrationMarksName,
   ownCertificates,
+  revocationsName,
   trustBundleName,
 } from "../../config";
 import type { KubeObject } from "../../manifests";
@@ -16,7 +18,7 @@ export async function keptObjects(cluster: KubeCluster): Promise<KubeObject[]> {
   const maps = [
     bootstrapName,
     ledgerName,
-    ...(spec.tls ? [trustBundleName, bundleCopyName] : []),
+    ...(spec.tls ? [trustBundleName, bundleCopyName, issuedRecordName, revocationsName] : []),
     ...(spec.migrate ? [migrationMarksName] : []),
   ];
   const leaves = ownCertificates(spec.tls).map(({ secretName }) => secretName);

@@ -18,6 +18,7 @@ import { type Cause, cannotPause, usesOurFiles, usesPlaintext, usesTls } from ".
 import { givenUserCauses, type Handed, readServerChange, serverCauses } from "./narrowing/certificates";
 import { networkCauses } from "./narrowing/network";
 import { flagCauses, protocolCauses } from "./narrowing/protocol";
+import { revocationCauses } from "./narrowing/revocations";
 import { secretCauses } from "./narrowing/secrets";
 import { userCauses } from "./narrowing/users";
 
@@ -66,6 +67,7 @@ export async function findCauses(planning: Planning, trust: ComingTrust, handed:
     ...(servesTls ? protocolCauses(observation, spec, server?.served.key) : []),
     ...user,
     ...secrets,
+    ...(await revocationCauses(planning)),
     ...others,
   ];
   return { causes, servedNames: server?.served.names };

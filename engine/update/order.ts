@@ -39,6 +39,9 @@ import {
   restartApplications,
   restoreBundle,
   restoreOldServerCert,
+  restoreRevocations,
+  retireCertificates,
+  revokeCertificates,
   rollToConfig,
   rollToNewSecrets,
   rollToTrustBundle,
@@ -66,6 +69,8 @@ import { mentionCutOff, refuseScaledDown } from "./lost-quorum";
  */
 export async function beforeCertificates(update: Update): Promise<Trust | undefined> {
   await update.check(refuseScaledDown, REQUEST_RULES);
+  await update.do(restoreRevocations);
+  await update.do(retireCertificates);
   // This half restarts only members that use TLS. Without TLS, one-time requests (such as a restore) can wait for the
   // second half, which knows the previous config.
   if (hasTlsMembers((await update.look()).observation)) {
@@ -105,6 +110,7 @@ export async function afterCertificates(update: Update, finalCas: Trust | undefi
       needsNewSecrets || (await mustAwaitNewCertificates(update, { isNew: hasNewCertificates, drops: dropsOldCa })),
     );
   await update.do(removeAccess, { moment: "after moves" });
+  await update.do(revokeCertificates);
   await dropOldCa(update, keptCas);
   await rollToConfig(update, dropsOldCa);
   // Resize after the restarts, so that new members start on the same template as the rest. A new member may reuse an
@@ -122,6 +128,7 @@ export function reconcileHosts(update: Update): Promise<void> {
  * declined request ends the update.
  */
 async function prepareData(update: Update, finalCas: Trust | undefined): Promise<"go on" | "stop"> {
+  await update.do(restoreRevocations);
   if (!(await hasWorkload(update, finalCas)) || (await update.reviewRequests(EVERY_REQUEST)).ends) return "stop";
   await update.do(shareFieldOwnership);
   await update.do(restoreOldServerCert);
@@ -224,7 +231,9 @@ async function runDueOperations(update: Update, operations: Operation[]): Promis
 
 /** Prepares a new cluster if there is no workload. Returns false if Pulumi creates the workload after this half. */
 async function hasWorkload(update: Update, finalCas: Trust | undefined): Promise<boolean> {
-  if (!(await update.look()).observation.workload) await update.do(prepareNewCluster, finalCas);
+  if ((await update.look()).observation.workload) return true;
+  await update.do(revokeCertificates);
+  await update.do(prepareNewCluster, finalCas);
   return (await update.look()).observation.workload !== undefined;
 }
 

@@ -19,6 +19,7 @@ import {
   observe,
   readBundle,
   readEarly,
+  readRevocations,
   runningUpdate,
 } from "../cluster";
 import { bootstrapDrift, readClaim } from "../data";
@@ -44,6 +45,7 @@ export async function readAhead(cluster: KubeCluster): Promise<void> {
     runningUpdate(ports, spec),
     deletedObjects(ports, [...supportingObjectsOf(spec), ...renderIssuer(ownIssuerOf(spec))]),
     readLedger(cluster, undefined),
+    spec.tls && readRevocations(cluster, cluster.workload()),
     bootstrapDrift(cluster),
     lastBackup(cluster),
     readPolicy(cluster),

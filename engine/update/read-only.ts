@@ -7,7 +7,7 @@ import type { Lockout } from "../plan";
 import { Failure, type KubePorts } from "../ports";
 import { NO_REQUESTS, type Review } from "../requests";
 import { keepsOldServerCert, unlessHidden } from "../tls";
-import { comingRevision } from "./coming-revision";
+import { comingRevision, comingRevocations } from "./coming-revision";
 import { withPlan } from "./findings";
 import { findLockouts } from "./lockout";
 import { afterCertificates, beforeCertificates } from "./order";
@@ -80,6 +80,7 @@ export async function previewReadOnly(
     lockouts: [...lockouts.map((each) => ({ ...each, summary: each.besideOthers ?? each.summary })), UNSEEN],
     isPartial: true,
     ...(isPlannable && (await comingRevision(reading))),
+    ...(await comingRevocations(reading)),
     ...((await keepsOldServerCert(reading)) && { holdsServer: true as const }),
   });
 }

@@ -2,12 +2,12 @@ import type { EtcdSpec, OperationKind } from "../../config";
 import { trustRevision } from "../../manifests";
 import type { UpdateRequest } from "../action";
 import { clockSkew, explainFailure, lateClockProblem } from "../checks";
-import { early, readBundle, refuse, type UpdateRecord } from "../cluster";
+import { early, readBundle, readRecord, refuse, type UpdateRecord } from "../cluster";
 import { startOver } from "../operations/create";
 import type { KubePorts } from "../ports";
 import { keepsOldServerCert } from "../tls";
 import type { Trust } from "../x509";
-import { comingRevision } from "./coming-revision";
+import { comingRevision, comingRevocations } from "./coming-revision";
 import { type Execution, execute } from "./execution";
 import { planAhead, runAfterFailedCreation } from "./failed-creation";
 import { type Findings, withLockouts, withPlan } from "./findings";
@@ -36,6 +36,8 @@ export interface Preview extends Findings {
   holdsServer?: true;
   /** The revision of the trust bundle afterwards; absent if the preview cannot know it. */
   trustRevision?: string;
+  /** The number of the revocation list afterwards; absent if nothing was revoked. */
+  revocations?: number | undefined;
   /** Absent if no workload is affected. */
   tokens?: TokenWork;
   /** Set if the cluster will be recreated. `replaced` is the uid of the workload, if Pulumi must replace it. */
@@ -46,6 +48,8 @@ export interface Outcome extends UpdateRecord {
   operation: OperationKind;
   /** Revision of the trust bundle in the member template; absent on a plain cluster. */
   trustRevision?: string;
+  /** The number of the revocation list that members read; absent if nothing was revoked. */
+  revocations?: number;
 }
 
 /** Previews an update of the running cluster, without changing anything. Throws `Refusal` with all problems. */
@@ -76,7 +80,7 @@ export async function previewRollout(ports: KubePorts, request: RolloutRequest, 
   );
   const replaced = attempt?.isReplaced ? attempt.workload?.uid : undefined;
   const end = attempt ? { startsOver: { replaced } } : await comingRevision(planner);
-  return { ...withLockouts(preview, await lockouts), ...end };
+  return { ...withLockouts(preview, await lockouts), ...end, ...(await comingRevocations(planner)) };
 }
 
 /** Runs `play`, and builds the preview from what the planner has collected. */
@@ -120,6 +124,7 @@ export function runRollout(ports: KubePorts, request: RolloutRequest, previous?:
 }
 
 export async function outcomeOf({ cluster, journal }: Execution, operation: OperationKind): Promise<Outcome> {
-  const bundle = cluster.spec.tls && (await readBundle(cluster));
-  return { operation, ...journal.record(), ...(bundle && { trustRevision: trustRevision(bundle) }) };
+  const [bundle, { list } = {}] = cluster.spec.tls ? await Promise.all([readBundle(cluster), readRecord(cluster)]) : [];
+  const trust = { ...(bundle && { trustRevision: trustRevision(bundle) }), ...(list && { revocations: list.number }) };
+  return { operation, ...journal.record(), ...trust };
 }

@@ -11,10 +11,12 @@ import {
   lateChangeText,
   ordinalOf,
   readBundle,
+  readRevocations,
 } from "../cluster";
 import { type Compared, comparedOf, readHealth, withSplitAdvice } from "../members";
 import { explainStartTimeout, startMembers } from "../operations/create";
 import type { LivePod, LiveWorkload, MemberAddress, ProbeTarget } from "../ports";
+import { enforcementFaults, readsList } from "../tls";
 
 export interface MemberFacts {
   name: string;
@@ -140,8 +142,9 @@ export async function inspectMembership(cluster: Cluster, probeRefusals = true):
     ),
   );
   const bundle = spec.tls && early(readBundle(cluster));
+  const revoked = early(checkRevocations(cluster, workload, pods));
   const access = probeRefusals ? await Promise.all(pods.map((pod) => checkAccess(cluster, pod))) : [];
-  reasons.push(...access.flat());
+  reasons.push(...access.flat(), ...(await revoked));
   const members = verdict.members
     .filter((member) => ordinalOf(spec, member) !== undefined)
     .map(({ name, id, peerUrls, clientUrls }) => ({ name, id, peerUrls, clientUrls }))
@@ -149,6 +152,13 @@ export async function inspectMembership(cluster: Cluster, probeRefusals = true):
   const facts = describe(cluster, members, await bundle);
   const voters = comparedOf(verdict.voters);
   return { reasons, facts, voters, ...(changed && { changed: outdated(changed, workload) }), ...byOthers };
+}
+
+/** The list can change while members run, so every inspection tries it. */
+async function checkRevocations(cluster: Cluster, workload: LiveWorkload, pods: LivePod[]): Promise<string[]> {
+  const readers = pods.filter(readsList);
+  const list = readers.length > 0 && (await readRevocations(cluster, workload)).list;
+  return list ? (await Promise.all(readers.map((pod) => enforcementFaults(cluster, pod, list)))).flat() : [];
 }
 
 interface Attempt {

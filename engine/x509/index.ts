@@ -16,6 +16,7 @@ export { refusedName } from "./name-constraints";
 export { askedOffer, coversName, type Offer, offerOf } from "./offer";
 export { oldCaWarnings } from "./old-ca";
 export { endOf, firstEnding, firstEndingCa, haveSameSigner, isAmong } from "./path";
+export { certificateWithSerial, keyIdOf, revocationList, serialOf } from "./revocation";
 export { exchangedFrom, refusedCas, withTrusted } from "./same-key";
 export { unservableKey } from "./served-key";
 export { TemporaryCa } from "./temporary-ca";

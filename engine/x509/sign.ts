@@ -3,7 +3,7 @@ import type { Extension, Name } from "@peculiar/asn1-x509";
 import { asn1 } from "./asn1";
 
 const COMMON_NAME = "2.5.4.3";
-const ECDSA_WITH_SHA256 = "1.2.840.10045.4.3.2";
+export const ECDSA_WITH_SHA256 = "1.2.840.10045.4.3.2";
 
 /** The content of a certificate. Issuer and subject are common names. */
 export interface Unsigned {
@@ -13,6 +13,8 @@ export interface Unsigned {
   notAfter: Date;
   publicKey: KeyObject;
   extensions: Extension[];
+  /** The content of a DER integer. Default: a random one. */
+  serialNumber?: ArrayBuffer;
 }
 
 /**
@@ -26,7 +28,7 @@ export function signCertificate(content: Unsigned, key: KeyObject): string {
   const tbsCertificate = new x509.TBSCertificate({
     version: x509.Version.v3,
     // The first byte keeps the number positive, and its encoding minimal.
-    serialNumber: Uint8Array.of(1, ...randomBytes(16)).buffer,
+    serialNumber: content.serialNumber ?? Uint8Array.of(1, ...randomBytes(16)).buffer,
     signature: signatureAlgorithm,
     issuer: nameOf(issuer),
     subject: nameOf(subject),
@@ -35,7 +37,7 @@ export function signCertificate(content: Unsigned, key: KeyObject): string {
       publicKey.export({ type: "spki", format: "der" }),
       x509.SubjectPublicKeyInfo,
     ),
-    extensions: new x509.Extensions(extensions),
+    ...(extensions.length > 0 && { extensions: new x509.Extensions(extensions) }),
   });
   const signatureValue = Uint8Array.from(sign("sha256", Buffer.from(AsnConvert.serialize(tbsCertificate)), key)).buffer;
   const der = AsnConvert.serialize(new x509.Certificate({ tbsCertificate, signatureAlgorithm, signatureValue }));
@@ -47,7 +49,7 @@ export function extension(extnID: string, value: object, critical = false): Exte
   return new Extension({ extnID, critical, extnValue: new OctetString(AsnConvert.serialize(value)) });
 }
 
-function nameOf(utf8String: string): Name {
+export function nameOf(utf8String: string): Name {
   const { AttributeTypeAndValue, AttributeValue, Name, RelativeDistinguishedName } = asn1();
   const commonName = new AttributeTypeAndValue({ type: COMMON_NAME, value: new AttributeValue({ utf8String }) });
   return new Name([new RelativeDistinguishedName([commonName])]);

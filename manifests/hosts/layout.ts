@@ -13,6 +13,7 @@ import {
 } from "../../config";
 import { BOOTSTRAP_KEYS, type Bootstrap } from "../bootstrap";
 import type { MemberPlace } from "../place";
+import { CRL_FILE } from "../revocations";
 import { memberBundleKey, TRUST_BUNDLE_KEY } from "../trust-bundle";
 import type { MemberSpec } from "../types";
 
@@ -22,6 +23,8 @@ export interface HostLayout {
   tls: string;
   /** Directory with the trust bundle. */
   trust: string;
+  /** Directory with the revocation list. It outlives the cluster, for one that is created again with the same CA. */
+  revocations: string;
   /** Directory with the engine's own files: the next unit file, the workload's annotations, the Lease. */
   state: string;
   nextUnit: string;
@@ -63,6 +66,7 @@ export function layoutOf({ configDir, dataDir, service }: HostsSpec): HostLayout
   return {
     tls,
     trust: `${tls}/ca`,
+    revocations: `${configDir}/revocations`,
     state,
     nextUnit: `${state}/next.service`,
     record: `${state}/cluster.json`,
@@ -167,7 +171,7 @@ export function bootstrapIn(content: string): Bootstrap | undefined {
 export function hostPlace(spec: MemberSpec, ordinal: number, trustRevision: string | undefined): MemberPlace {
   const hosts = spec.hosts!;
   const host = hosts.members[ordinal]!;
-  const { tls, trust } = layoutOf(hosts);
+  const { tls, trust, revocations } = layoutOf(hosts);
   const forClients = clientListeners(host);
   const folderOf = (alias: "server" | "peer") => `${tls}/${certificateOf(spec.tls, alias)?.secretName ?? alias}`;
   return {
@@ -184,6 +188,7 @@ export function hostPlace(spec: MemberSpec, ordinal: number, trustRevision: stri
     server: folderOf("server"),
     peer: folderOf("peer"),
     trustFile: `${trust}/${trustRevision === undefined ? TRUST_BUNDLE_KEY : memberBundleKey(trustRevision)}`,
+    crlFile: `${revocations}/${CRL_FILE}`,
   };
 }
 

@@ -1,4 +1,5 @@
 import { flags, flagsByName } from "../flags";
+import { revocationsOn } from "../revocations";
 import type { MemberSpec, Stage } from "../types";
 import { hostPlace, layoutOf } from "./layout";
 
@@ -36,6 +37,8 @@ export function renderUnit(spec: MemberSpec, ordinal: number, options: UnitOptio
     "Documentation=https://etcd.io/docs",
     "Wants=network-online.target",
     "After=network-online.target",
+    // etcd would start without its list, and refuse everybody.
+    ...(revocationsOn(spec, options.stage) ? [`AssertFileNotEmpty=${place.crlFile}`] : []),
     "",
     "[Service]",
     "Type=notify",

@@ -11,6 +11,7 @@ import { clusters, fifty } from "./parts/clusters";
 import { cost } from "./parts/cost";
 import { dns } from "./parts/dns";
 import { gitops } from "./parts/gitops";
+import { leak } from "./parts/leak";
 import { nodes } from "./parts/nodes";
 import { preview } from "./parts/preview";
 import { busy, proxy, restart } from "./parts/restarts";
@@ -33,6 +34,7 @@ const parts: Record<Part, (lab: Lab) => Promise<void>> = {
   busy,
   proxy,
   gitops,
+  leak,
   dns,
   rolling,
   cost: (lab) => cost(lab, `The code of ${commit} was measured on ${machine()}.`),

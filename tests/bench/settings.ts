@@ -11,6 +11,7 @@ export const PARTS = [
   "pods",
   "tls",
   "gitops",
+  "leak",
   "dns",
   "rolling",
   "cost",

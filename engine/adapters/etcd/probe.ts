@@ -78,7 +78,7 @@ async function tryScheme(
     throw error;
   }
   const isEtcd = (stream: Duplex): Promise<boolean> =>
-    protocol === "grpc" ? speaksHttp2(stream, signal) : hasVersion(stream, member.host, signal);
+    protocol === "grpc" ? speaksHttp2(stream, signal) : answers(stream, member.host, protocol, signal);
   try {
     if (member.scheme === "http") return await ask(connection, connection, isEtcd, signal);
     const result = await handshake(
@@ -117,7 +117,12 @@ async function ask(
   }
 }
 
-async function hasVersion(stream: Duplex, host: string, signal: AbortSignal): Promise<boolean> {
-  const { status, body } = await get(stream, host, "/version", signal);
-  return status === 200 && body.includes("etcdserver");
+async function answers(
+  stream: Duplex,
+  host: string,
+  protocol: "http" | "metrics",
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { status, body } = await get(stream, host, protocol === "http" ? "/version" : "/metrics", signal);
+  return status === 200 && body.includes(protocol === "http" ? "etcdserver" : "etcd_server");
 }

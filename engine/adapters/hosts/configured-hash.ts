@@ -5,9 +5,11 @@ import {
   type HostSet,
   isSameUnit,
   renderWorkload,
+  revocationsOf,
   stageOf,
   TEMPLATE_HASH,
   TRUST_REVISION,
+  withRevocations,
 } from "../../../manifests";
 
 /**
@@ -18,6 +20,7 @@ export function configuredHash(spec: EtcdSpec, member: string, unit: string): st
   const annotations = annotationsIn(environmentOf(unit));
   const [stage, trustRevision] = [stageOf(annotations), annotations[TRUST_REVISION]];
   if (!stage || Boolean(spec.tls) !== Boolean(trustRevision)) return undefined;
-  const { metadata, units } = (renderWorkload(spec, { stage, trustRevision }, {}) as HostSet).spec.template;
+  const tls = withRevocations(spec.tls, revocationsOf(annotations));
+  const { metadata, units } = (renderWorkload({ ...spec, tls }, { stage, trustRevision }, {}) as HostSet).spec.template;
   return isSameUnit(unit.trim(), units[member]?.trim() ?? "") ? metadata.annotations[TEMPLATE_HASH] : undefined;
 }

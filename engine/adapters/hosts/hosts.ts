@@ -31,6 +31,7 @@ import { Installation } from "./installation";
 import { LeaseFile } from "./lease-file";
 import { NotesFiles, newestNotes } from "./notes";
 import { PreviousHosts, previousPodName } from "./previous-hosts";
+import { RevocationFiles } from "./revocation-files";
 import { lacksScript } from "./scripts";
 import { HostSnapshots, trialPodOn } from "./snapshots";
 import { Ssh } from "./ssh";
@@ -78,6 +79,7 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
       certificates: new CertificateFiles(this.#hosts, this.#spec),
       lock,
       ledger: notes,
+      revocations: new RevocationFiles(this.#hosts, this.#spec, notes),
       hosts: new Installation(this.#hosts, this.#spec, access, notes, new PreviousHosts(this.#previous, this.#spec)),
       snapshots: new HostSnapshots(this.#hosts, this.#spec, access.upload),
     };

@@ -6,6 +6,8 @@ import type { LeaseFile } from "./lease-file";
 export interface Notes {
   serial: number;
   ledger?: string | undefined;
+  /** The record of the clients' certificates. */
+  issued?: string | undefined;
   annotations?: Record<string, string> | undefined;
 }
 
@@ -54,7 +56,7 @@ export class NotesFiles implements LedgerStore {
     await Promise.all(this.hosts.map((host) => host.write(files)));
   }
 
-  private async newest(): Promise<Notes | undefined> {
+  async newest(): Promise<Notes | undefined> {
     return newestNotes(await Promise.all(this.hosts.map(async (host) => (await host.state()).notes)));
   }
 }

@@ -9,7 +9,7 @@ export interface Cause {
     | "auth"
     | "names"
     | "protocol"
-    | `${"secret" | "certificate" | "user" | "flag" | "network"}/${string}`;
+    | `${"secret" | "revocation" | "certificate" | "user" | "flag" | "network"}/${string}`;
   change: string;
   /** Summaries use this without `change`, so it must make sense on its own. */
   victims: string;

@@ -118,6 +118,12 @@ export function commandRow(title: string, ours: { ms: number }[], passes: number
   };
 }
 
+export const LEAK = "leaked key: ";
+
+export function leakRow(remedy: string, ours: { ms: number }[], rotations: { ms: number }[]): TimeRow {
+  return { ...measured(LEAK + remedy, ours), ...within(0.5, "a CA rotation", rotations) };
+}
+
 export function safeWritesRow(title: string, ours: Sample & Losses, lost: number, failed: number): TimeRow {
   return measured(
     `${title}, 300 ms`,

@@ -19,6 +19,7 @@ import {
 } from "../changes";
 import { PHASES, WAITS } from "../phases";
 import { DISTANCES_MS, DNS_CACHE_SECONDS, HANDOVER_MS, PROXY_SYNC_SECONDS, USERS_ROUND_TRIP_MS } from "../settings";
+import { LEAK } from "./goals";
 import { type Harm, median, merge, missedGoals, type Result, type TimeRow } from "./results";
 
 export const FILES = { data: "docs/reports/speed.json", page: "docs/reports/speed.md", readme: "README.md" };
@@ -43,6 +44,10 @@ export function publish(root: string, latest: Result): void {
   writeFileSync(join(root, FILES.readme), withFigures(read(FILES.readme), results));
 }
 
+const LEAK_METHOD = `Each time runs from the start of the update until a watch with the leaked key gets its last event. It knows every member.
+Three members have \`tls.issuer\`, DNS caches answers for ${DNS_CACHE_SECONDS} s, Pulumi is ${USERS_ROUND_TRIP_MS} ms away, and clients write and hold leases.
+The applications reload their files, so neither remedy restarts one.`;
+
 export function withFigures(readme: string, results: Result[]): string {
   if (!FIGURES.test(readme)) throw new Error(`README.md has no place for the figures: nothing matches ${FIGURES}`);
   return readme.replace(FIGURES, () => `${headlines(results)}\n`);
@@ -52,6 +57,7 @@ export function page(results: Result[]): string {
   const quiet = results.filter((row) => "samplesMs" in row).filter(({ load, phases }) => !load && !phases);
   const isRotation = ({ what }: Result): boolean => what.startsWith("rotat");
   const isCommand = ({ what }: Result): boolean => Object.values(GITOPS).some((title) => what.startsWith(title));
+  const isLeak = ({ what }: Result): boolean => what.startsWith(LEAK);
   const missed = results.filter((row) => "samplesMs" in row).flatMap(missedGoals);
   const rolled = results
     .filter((row) => "outcome" in row)
@@ -65,10 +71,11 @@ export function page(results: Result[]): string {
     busyClients(results),
     slowProxy(results),
     timeSection("## Certificate rotation", quiet.filter(isRotation)),
+    timeSection("## A leaked key", quiet.filter(isLeak), LEAK_METHOD),
     timeSection("## cdk8s and GitOps", quiet.filter(isCommand), COMMAND_PROFILE),
     timeSection(
       "## Previews and other timings",
-      quiet.filter((row) => !isRotation(row) && !isCommand(row)),
+      quiet.filter((row) => !isRotation(row) && !isCommand(row) && !isLeak(row)),
     ),
     rolled.length > 0 &&
       "## Changing TLS without this package\n\nHere Kubernetes rolls out the final manifests by itself. Each row is one run.",

@@ -8,6 +8,7 @@ import { firstObjects } from "../../../construct/objects";
 import { finalStage, openBootstrap } from "../../../manifests";
 import { describeOnCluster, eventually, onScenario } from "../harness";
 import { expectNoFailures } from "../harness/cases/clients";
+import { LeakedCopy } from "../harness/certificates/leaked-copy";
 import { environment } from "../harness/cluster/environment";
 import { putUserSecret } from "../harness/cluster/user-secret";
 import { restarts } from "../harness/evidence/timeline";
@@ -54,7 +55,9 @@ function describeLife(pipeline: "argocd" | "kubectl") {
   const flags = () => ["--yes", "--timeout", "3m", "--apply", apply()];
   // No snapshot is due, so none binds their PVC.
   const base = () => ({ ...release(V3_6), backup: { schedule: "0 3 1 6 *", image: environment().shellImage } });
-  const tls = (generation: number) => ({ tls: { issuer: { generation } } });
+  const tls = (generation: number, orders = 1) => ({
+    tls: { issuer: { generation }, clients: [{ name: "orders", reloads: true, generation: orders }] },
+  });
   const initial = () => ({ ...base(), ...(pipeline === "kubectl" && tls(1)) });
 
   step(
@@ -151,9 +154,26 @@ function describeLife(pipeline: "argocd" | "kubectl") {
     }
   }
 
+  function revoke(props: () => object) {
+    let copy: LeakedCopy;
+    afterAll(() => copy?.stop());
+    change("revokes a certificate", "https", "https", props, 3, async () => {
+      copy = await LeakedCopy.of(current(), "etcd-client-orders-cert");
+      await copy.watch("e2e/");
+    });
+    step("has ended the watch of its copy", async () => {
+      const before = copy.lastEventAt;
+      await etcdctl(current(), "https", "put", "e2e/late", "1");
+      expect(await copy.readableThrough("e2e/late")).toEqual([]);
+      expect(copy.lastEventAt).toBe(before);
+      copy.stop();
+    });
+  }
+
   if (pipeline === "argocd") {
     change("adds TLS", "http", "https", () => tls(1), 6, applyAndKill);
-    change("rotates the CA", "https", "https", () => tls(2), 6);
+    revoke(() => tls(1, 2));
+    change("rotates the CA", "https", "https", () => tls(2, 2), 6);
     step("keeps the volumes when the cluster is removed from the repository", removeFromRepository, STEP_MS);
     return;
   }

@@ -24,6 +24,7 @@ export interface LeafSecret extends Leaf {
 
 interface CertificateSpec extends LeafWish {
   secretName: string;
+  revisionHistoryLimit?: number;
   secretTemplate?: { labels?: Record<string, string>; annotations?: Record<string, string> };
   issuerRef: { kind: string; name: string };
 }
@@ -52,6 +53,8 @@ export class CertManager {
   readonly issuers = new Map<string, Issuer>();
   /** The newest CertificateRequest of each Certificate. */
   readonly requests = new Map<string, KubeObject>();
+  /** The earlier ones that `revisionHistoryLimit` keeps. */
+  readonly history = new Map<string, KubeObject[]>();
   /** Whether it runs with `--enable-certificate-owner-ref`. */
   ownsSecrets = false;
   /** How many of the next issues fail. */
@@ -76,6 +79,8 @@ export class CertManager {
   /** How often the CA behind an issuer was renewed, and how often with another key. */
   renewals = 0;
   keys = 0;
+  /** A Certificate that is created again has another uid. */
+  private readonly incarnations = new Map<string, number>();
   private made = 0;
   private serial = 1;
   private versions = 1;
@@ -118,6 +123,7 @@ export class CertManager {
     const annotations = { ...live?.metadata.annotations, ...object.metadata.annotations };
     const generation = (live?.metadata.generation ?? 0) + (changed ? 1 : 0);
     const metadata = {
+      uid: `certificate-${name}${this.incarnations.get(name) ?? ""}`,
       ...live?.metadata,
       ...object.metadata,
       annotations,
@@ -162,6 +168,8 @@ export class CertManager {
   delete(name: string): void {
     this.certificates.delete(name);
     this.requests.delete(name);
+    this.history.delete(name);
+    this.incarnations.set(name, this.versions);
   }
 
   private store(object: CertificateObject): void {
@@ -197,7 +205,7 @@ export class CertManager {
     const { spec } = certificate;
     const { authority: from, habits } = issuer;
     const leaf = issue(from, spec, this.serial++, this.issuersTime, habits);
-    this.request(certificate, { type: "Ready", status: "True", reason: "Issued" });
+    this.request(certificate, { type: "Ready", status: "True", reason: "Issued" }, btoa(leaf.certificate));
     const annotations = {
       ...spec.secretTemplate?.annotations,
       "cert-manager.io/certificate-name": name,
@@ -218,9 +226,9 @@ export class CertManager {
   }
 
   /** References of other field managers stay. */
-  private ownersOf({ apiVersion, kind, metadata: { name }, spec }: CertificateObject) {
+  private ownersOf({ apiVersion, kind, metadata: { name, uid }, spec }: CertificateObject) {
     const live = this.secrets.get(spec.secretName)?.object.metadata.ownerReferences ?? [];
-    const own = { apiVersion, kind, name, uid: `certificate-${name}`, controller: true };
+    const own = { apiVersion, kind, name, uid, controller: true };
     return this.ownsSecrets && { ownerReferences: [own, ...live.filter((each) => each.kind !== kind)] };
   }
 
@@ -329,7 +337,12 @@ export class CertManager {
   }
 
   /** What cert-manager has asked of the issuer for the next revision, and what came of it. */
-  private request({ metadata, spec, status }: CertificateObject, condition: Condition): void {
+  private request({ metadata, spec, status }: CertificateObject, condition: Condition, certificate?: string): void {
+    const earlier = [this.requests.get(metadata.name) ?? [], this.history.get(metadata.name) ?? []].flat();
+    this.history.set(
+      metadata.name,
+      earlier.filter((each) => each.status.certificate).slice(0, (spec.revisionHistoryLimit ?? 1) - 1),
+    );
     const annotations = {
       "cert-manager.io/certificate-name": metadata.name,
       "cert-manager.io/certificate-revision": String(status.revision + 1),
@@ -345,7 +358,7 @@ export class CertManager {
         apiVersion: "cert-manager.io/v1",
         kind: "CertificateRequest",
         ...request,
-        status: { conditions: [condition] },
+        status: { conditions: [condition], certificate },
       }),
     );
   }
@@ -374,6 +387,6 @@ export class CertManager {
 
 /** The fields whose change makes cert-manager issue anew. */
 function actedOn(spec: CertificateSpec | undefined): string {
-  const { privateKey: _, ...rest } = spec ?? {};
+  const { privateKey: _, revisionHistoryLimit: __, ...rest } = spec ?? {};
   return JSON.stringify(rest);
 }

@@ -4,6 +4,7 @@ import type { Application, ClientFiles } from "./application";
 import { accepts } from "./leaves";
 import { bundleOf, secretsOf } from "./pods";
 import type { PreviewResult } from "./program";
+import { isRevoked } from "./revocation";
 import type { World } from "./world";
 
 /* What a preview promises to applications, read from its text as a user would, and whether they then work. */
@@ -40,7 +41,8 @@ export function refusals(world: World, name: string, { leaf, bundle }: ClientFil
   return world.raft.members.flatMap(({ name: member, process }) => {
     if (!process) return [];
     if (process.stage.client === "plain") return `${member} serves no TLS to ${name}`;
-    if (!accepts(process.trust, leaf, now)) return `${member} refuses the certificate of ${name}`;
+    if (!accepts(process.trust, leaf, now) || isRevoked(process, leaf))
+      return `${member} refuses the certificate of ${name}`;
     return accepts(bundle, process.serverLeaf(), now) ? [] : `${name} refuses the certificate of ${member}`;
   });
 }

@@ -142,7 +142,7 @@ export class HostsDriver {
   specOf({ tls, backup, ...config }) {
     const { namespace: _, ...base } = BASE;
     const more = {
-      ...(tls && { tls: { client: tls.client } }),
+      ...(tls && { tls: { client: tls.client, certificates: tls.certificates } }),
       ...(backup && { backup: { ...backup, directory: "/backups" } }),
     };
     return parseHosts({ ...base, hosts: this.hosts, ...config, ...more }, ["server", "peer", "client"]).spec;
@@ -157,9 +157,12 @@ export class HostsDriver {
     for (const { data } of this.world.machines) data.snapshots.add(name);
   }
 
-  job(config, { isPreview } = {}) {
+  /** `more`: further inputs of the resource. */
+  job(config, { isPreview, more } = {}) {
     const spec = this.specOf(config);
-    const inputs = { spec, access: { hosts: [] }, owner: "organization/etcd/test", ...(spec.tls && this.supplied) };
+    const { applications, revocations } = this.state.outputs("hosts") ?? {};
+    const given = { ...(spec.tls && this.supplied), last: { applications, revocations }, ...more };
+    const inputs = { spec, access: { hosts: [] }, owner: "organization/etcd/test", ...given };
     this.world.data.update = { spec, startedAt: this.world.now() };
     const deploy = (dryRun) => () =>
       this.scenario.faults.run(spec, this.state.outputs("hosts")?.spec, async (ports) => {

@@ -35,6 +35,7 @@ export function runEtcd(world: World, pod: Pod, member: RaftMember): void {
     flags: pod.template.spec.containers?.[0]?.args,
     peerLeaf: () => pod.files.peer,
     serverLeaf: () => pod.files.server,
+    crl: () => pod.files.crl,
     startedAt: now,
     servingFrom: now + world.durations.between(100, 6000),
     caughtUpAt: now + world.durations.between(0, 5000),

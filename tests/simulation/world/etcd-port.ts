@@ -15,6 +15,7 @@ import { subjectAltNames } from "../../../engine/x509/certificate";
 import { copyToLearners, hashOf } from "./hashes";
 import { accepts, acceptsClient } from "./leaves";
 import type { EtcdProcess, RaftMember } from "./raft";
+import { isRevoked } from "./revocation";
 import type { World } from "./world";
 
 /** Thrown by the thousand, and nobody reads where from: a stack trace would cost more than the call. */
@@ -285,7 +286,9 @@ export class SimulatedEtcd implements EtcdPort {
     // The operator's clock judges what the member shows, the member's what the operator shows.
     if (!accepts(credentials?.caBundle ?? "", found.process.serverLeaf(), this.world.wallClock()))
       throw new Refused(`${address.pod}: certificate signed by unknown authority`);
-    if (!acceptsClient(trust, credentials?.certificate, this.world.now()))
+    // The update appends another certificate to its own, to try the revocation list.
+    const own = credentials?.certificate?.replace(/\n\n[\s\S]*/, "\n");
+    if (!acceptsClient(trust, own, this.world.now()) || isRevoked(found.process, credentials?.certificate))
       throw new Refused(`${address.pod}: bad certificate`);
     const flag = found.process.flags?.find((each) => each.startsWith("--client-cert-allowed-hostname="));
     const isShown = (name) => subjectAltNames(credentials.certificate).includes(`DNS:${name}`);

@@ -209,7 +209,10 @@ export class SimulatedKube implements KubePort {
       ];
     if (kind === "Certificate") return [...this.world.certManager.certificates.values()];
     if (kind === "Secret") return [...this.world.certManager.secrets.values()].map(({ object }) => object);
-    if (kind === "CertificateRequest") return [...this.world.certManager.requests.values(), ...this.world.requests];
+    if (kind === "CertificateRequest") {
+      const { requests, history } = this.world.certManager;
+      return [...requests.values(), ...[...history.values()].flat(), ...this.world.requests];
+    }
     if (["PersistentVolume", "Event", "NetworkPolicy"].includes(kind)) return [];
     if (kind === "Service") return this.world.old?.services ?? [];
     if (kind === "StorageClass") return this.world.founding.classes();

@@ -59,7 +59,9 @@ export class Kubelet {
     const trust = mountedBundle(pod.template, configMaps) ?? secrets.get(caSecret)?.ca ?? pod.files.trust;
     // Members on hosts may have one certificate for both ports.
     const [first, second] = secretsOf(pod.template);
-    pod.files = { peer: leaf(first === second ? "server" : "peer"), server: leaf("server"), trust };
+    const list = configMaps.get(configMapsOf(pod.template).find((name) => name.includes("revocations")));
+    const crl = list?.binaryData?.["revoked.crl"] ?? pod.files.crl;
+    pod.files = { peer: leaf(first === second ? "server" : "peer"), server: leaf("server"), trust, crl };
     pod.filesAt = this.world.now();
     this.world.raft.changed();
   }

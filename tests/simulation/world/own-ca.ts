@@ -46,6 +46,10 @@ export class OwnCa {
     return new Map(leaves.map(({ alias, leaf }) => [alias, leaf!.made]));
   }
 
+  knownLeaf(tls: TlsSpec, alias: LeafAlias): SecretMaterial | undefined {
+    return this.isMade(tls, alias) ? this.leaves.get(alias)!.made : undefined;
+  }
+
   /** Its time for renewal has come: the next update makes another certificate over the same key. */
   renewCa(tls: TlsSpec | undefined): void {
     this.due = tls?.ca && this.caOf(tls.ca);
@@ -94,7 +98,7 @@ export class OwnCa {
     const kept = [tls, former].map((each) => each?.ca?.generation);
     if (!former) this.held = undefined;
     for (const generation of this.cas.keys()) if (!kept.includes(generation)) this.cas.delete(generation);
-    if (!tls?.ca) this.leaves.clear();
+    for (const alias of this.leaves.keys()) if (!tls?.ca || !certificateOf(tls, alias)) this.leaves.delete(alias);
   }
 
   private caOf(ca: CaSpec): Authority | undefined {

@@ -56,7 +56,12 @@ export interface Pod {
   /** Since when the probe has failed. */
   failingSince?: number;
   /** What the mounted files hold now. */
-  files: { peer?: string | undefined; server?: string | undefined; trust?: string | undefined };
+  files: {
+    peer?: string | undefined;
+    server?: string | undefined;
+    trust?: string | undefined;
+    crl?: string | undefined;
+  };
   /** When the kubelet wrote them last. */
   filesAt: number;
 }

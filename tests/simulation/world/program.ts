@@ -163,11 +163,12 @@ async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, sta
     former.ca.generation !== tls!.ca?.generation && {
       formerLeaf: state.ownCa.formerLeaf(former, tls!, run.dryRun) ?? UNKNOWN,
     };
-  const bundle = tls && (await run.declare("trustBundle", { spec, owner, ca, caKey }));
+  const lastRevocations = state.dynamic.outputs("membership")?.revocations;
+  const bundle = tls && (await run.declare("trustBundle", { spec, owner, ca, caKey, lastRevocations }));
   const leaves = tls && (await declareCertificates(run, ports, spec, state));
   const last = state.dynamic.outputs("membership")?.spec;
   const lastRestore = last?.backup?.restore && last;
-  const inputs = { spec, owner, settled: bundle?.settled, ca, caKey, leaves, lastRestore, ...paused };
+  const inputs = { spec, owner, settled: bundle?.settled, ca, caKey, leaves, lastRestore, lastRevocations, ...paused };
   const rollout = await run.declare("rollout", inputs);
   const { trustRevision, completedAt } = rollout;
   if (!run.dryRun && !state.skipsWorkload) {
@@ -218,13 +219,14 @@ async function declareCertificates(
     else if (source === "secrets")
       ({ fingerprint: fingerprints[alias] } = await run.declare("copiedSecret", { ...secret, spec, alias }, alias));
     else {
-      const leaf = made?.get(alias) ?? { certificate: UNKNOWN, key: UNKNOWN, ca: UNKNOWN };
+      const own = made?.get(alias) ?? ownCa.knownLeaf(tls, alias);
+      const leaf = own ?? { certificate: UNKNOWN, key: UNKNOWN, ca: UNKNOWN };
       await run.declare(
         "leafSecret",
         { ...secret, cluster: spec.name, commonMetadata: spec.commonMetadata, ...leaf },
         alias,
       );
-      fingerprints[alias] = made ? fingerprint(leaf.certificate) : UNKNOWN;
+      fingerprints[alias] = own ? fingerprint(leaf.certificate) : UNKNOWN;
     }
   }
   if (source !== "issuer") return fingerprints;

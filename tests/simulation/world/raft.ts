@@ -17,6 +17,8 @@ export interface EtcdProcess extends MemberVersion {
   /** The leaf it shows to peers: re-read on every handshake, so it follows the mounted files. */
   peerLeaf: () => string | undefined;
   serverLeaf: () => string | undefined;
+  /** The revocation list in base64, which is also read at every handshake. */
+  crl?: () => string | undefined;
   startedAt: number;
   /** Answers clients from then on: a pod may be Ready before. */
   servingFrom: number;

@@ -260,7 +260,7 @@ export class Scenario {
     const template = { stage, defaults, ...(bundle && { trustRevision: trustRevision(bundle) }) };
     const { storage = spec.storage, claimTemplate } = this.state;
     const wanted = renderWorkload(
-      { ...(isPaused ? mountedSpec(spec, walked) : spec), storage, claimTemplate },
+      { ...mountedSpec(spec, isPaused ? walked : { revocations: walked?.revocations }), storage, claimTemplate },
       template,
       {
         owner: OWNER,

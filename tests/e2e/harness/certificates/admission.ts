@@ -5,7 +5,7 @@ import { runCommand } from "../program/command";
 import { CLUSTER } from "../scenario";
 
 /** The ports of the first member that answer a client with the certificate in this Secret. */
-export async function portsOpenTo({ kube, namespace, folder, environment, members }, secretName) {
+export async function portsOpenTo({ kube, namespace, folder, environment, members }, secretName, ports = [2379, 2380]) {
   const files = await fetchCredentials({ kube, namespace, clientSecrets: [secretName] }, join(folder, secretName));
   const host = members[0].address.replace(/:\d+$/, "");
   const script = `
@@ -14,7 +14,7 @@ export async function portsOpenTo({ kube, namespace, folder, environment, member
     const tls = { ca: read(files.ca), cert: read(files.certificate), key: read(files.key) };
     require("node:https").get({ host, port, path: "/version", timeout: 9000, ...tls }, (answer) => console.log(answer.resume().statusCode))
       .on("error", (error) => console.log(error.code));`;
-  const answers = [2379, 2380].map(async (port) => {
+  const answers = ports.map(async (port) => {
     const command = [...environment.inNetwork, process.execPath, "-e", script, JSON.stringify({ host, port, files })];
     const { stdout, stderr } = await runCommand(command, { env: environment.variables, timeoutMs: 30_000 });
     if (!/^(200|ECONNRESET|EPIPE|ERR_SSL_[\w/]+)$/.test(stdout.trim())) throw new Error(`${port}: ${stdout}${stderr}`);

@@ -15,6 +15,7 @@ export class RenderedMembers {
   /** The CAs that members accept. */
   trustFile = this.authority.caFile;
   readonly #folder = mkdtempSync(join(tmpdir(), "etcd-rendered-"));
+  readonly crlFile = join(this.#folder, "revoked.crl");
   #processes = new Map<number, ChildProcess>();
 
   /** `addresses`: one for each member. */
@@ -42,7 +43,7 @@ export class RenderedMembers {
       const tls = join(this.#folder, "tls");
       const place = {
         ...{ name, host: ip, listen: { client: [ip], peer: ip, metrics: ip } },
-        ...{ dataDir: join(data, name), server: tls, peer: tls, trustFile: this.trustFile },
+        ...{ dataDir: join(data, name), server: tls, peer: tls, trustFile: this.trustFile, crlFile: this.crlFile },
       };
       this.#processes.set(
         ordinal,

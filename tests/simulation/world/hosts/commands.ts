@@ -18,6 +18,9 @@ jest.mock("../../../../engine/adapters/hosts/activation-scripts", () =>
 jest.mock("../../../../engine/adapters/hosts/unit-check-scripts", () =>
   mockScripts("../../../../engine/adapters/hosts/unit-check-scripts"),
 );
+jest.mock("../../../../engine/adapters/hosts/revocation-scripts", () =>
+  mockScripts("../../../../engine/adapters/hosts/revocation-scripts"),
+);
 jest.mock("../../../../engine/adapters/hosts/data-scripts", () =>
   mockScripts("../../../../engine/adapters/hosts/data-scripts"),
 );

@@ -27,6 +27,7 @@ export type Command = [name: string, ...args: unknown[]] | string;
 export const CHANGING = [
   "write",
   "writeLeaf",
+  "writeRevocations",
   "activate",
   "putBack",
   "prune",
@@ -106,6 +107,11 @@ export class Machine {
     unitCheck: () => this.unitFault,
     putBack: () => this.putBack(),
     readFolder: (path: string) => this.folder(path),
+    readRevocations: () => this.folder(this.layout.revocations),
+    writeRevocations: (_hosts: unknown, files: Record<string, string>) =>
+      this.write(
+        Object.entries(files).map(([name, content]) => ({ path: `${this.layout.revocations}/${name}`, content })),
+      ),
     prune: (path: string, keep: string[]) =>
       this.remove(Object.keys(this.folder(path)).flatMap((name) => (keep.includes(name) ? [] : `${path}/${name}`))),
     remove: (paths: string[]) => this.remove(paths),
@@ -285,11 +291,13 @@ export class Machine {
           ...(trust
             ? [{ configMap: { name: this.own("trust"), items: [{ key: basename(trust), path: trust }] } }]
             : []),
+          // Like a missing volume, a failed assertion keeps the member from starting.
+          ...(unit.includes("AssertFileNotEmpty=") ? [{ configMap: { name: this.own("revocations") } }] : []),
         ],
         containers: [
           {
             image: "",
-            args: unit.match(/--(snapshot-count|quota-backend-bytes)=\d+/g) ?? undefined,
+            args: unit.match(/--(snapshot-count|quota-backend-bytes|client-crl-file)=\S+/g) ?? undefined,
             env: variables.map((name) => ({ name, valueFrom: { configMapKeyRef: { name: bootstrap, key: name } } })),
           },
         ],
@@ -316,6 +324,9 @@ export class Machine {
     this.show(configMaps, this.own(bootstrapName(spec)), bootstrap);
     const trust = this.folder(this.layout.trust);
     this.show(configMaps, this.own("trust"), Object.keys(trust).length > 0 ? trust : undefined);
+    const { crl } = this.folder(this.layout.revocations);
+    if (crl) configMaps.set(this.own("revocations"), { binaryData: { "revoked.crl": crl } });
+    else configMaps.delete(this.own("revocations"));
     this.world.noteBundle();
     const next = this.files.get(this.layout.nextUnit);
     if (next !== undefined) this.world.noteTemplate(this.templateOf(next), hashOf(next));

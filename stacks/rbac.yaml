@@ -121,7 +121,8 @@ rules:
   - apiGroups: [cert-manager.io]
     resources: [certificates/status]
     verbs: [update]
-  # TLS: errors then say why a certificate is not issued. `delete` is optional: it removes a denied request that blocks the next one.
+  # TLS: errors then say why a certificate is not issued, and revocations cover renewals.
+  # `delete` is optional: it removes a denied request that blocks the next one.
   - apiGroups: [cert-manager.io]
     resources: [certificaterequests]
     verbs: [list, delete]

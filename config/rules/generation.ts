@@ -20,14 +20,14 @@ export function* generationProblems(entries: Entries, supplied?: readonly string
     const path = `tls.certificates[${index}].generation`;
     if (ofMembers.includes(alias)) {
       const rule = "is only for the certificates of clients: they would still trust a member's revoked certificate";
-      yield problem(path, generation, rule, 'Remove it, and rotate the CA (docs/tls.md, "A leaked key")');
+      yield problem(path, generation, rule, "Remove it, and rotate the CA as in docs/tls.md (A leaked key)");
     } else if (supplied && !supplied.includes(alias)) {
       const rule = `needs a separate ${alias} certificate, and none is supplied`;
       yield problem(
         path,
         generation,
         rule,
-        'Remove it. If the server\'s key has leaked, see docs/tls.md, "A leaked key"',
+        "Remove it. If the server's key has leaked, see docs/tls.md (A leaked key)",
       );
     }
   }

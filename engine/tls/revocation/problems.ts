@@ -130,7 +130,7 @@ export function revocationWarnings(
   return [
     ...unseen.flatMap(({ alias, unseenUntil }) =>
       unseenUntil
-        ? `${keyName(leafPath(alias))} may have had a certificate that no update has seen, and that works until ${unseenUntil.slice(0, 10)}. Only a CA rotation shuts out all of them (docs/tls.md, "A leaked key")`
+        ? `${keyName(leafPath(alias))} may have had a certificate that no update has seen, and that works until ${unseenUntil.slice(0, 10)}. Only a CA rotation shuts out all of them: see docs/tls.md (A leaked key)`
         : [],
     ),
     ...(isOpen && unseen.length > 0

@@ -11,13 +11,22 @@ import {
 import {
   type Bootstrap,
   closedBootstrap,
+  clusterLabels,
   finalStage,
   joiningBootstrap,
   openBootstrap,
   type PlaneStage,
   renderBootstrap,
 } from "../../manifests";
-import { type Cluster, isBeingDeleted, isOnKubernetes, type KubeCluster, leaseName, ordinalOf } from "../cluster";
+import {
+  type Cluster,
+  contains,
+  isBeingDeleted,
+  isOnKubernetes,
+  type KubeCluster,
+  leaseName,
+  ordinalOf,
+} from "../cluster";
 import { type Member, tolerate } from "../ports";
 import { holdsCluster } from "./volumes";
 
@@ -154,10 +163,17 @@ export async function forgetCluster(cluster: KubeCluster): Promise<void> {
   if (workload && !isBeingDeleted(workload)) return;
   await ports.kube.delete("v1", "ConfigMap", spec.namespace, bootstrapName(spec));
   await ports.kube.delete("coordination.k8s.io/v1", "Lease", spec.namespace, leaseName(spec));
-  // Revocations outlive the cluster, for one that is created again with the same CA.
-  if (!(await cluster.get("v1", "ConfigMap", revocationsName(spec))))
-    await ports.kube.delete("v1", "ConfigMap", spec.namespace, issuedRecordName(spec));
+  await forgetCertificates(cluster);
   if (spec.backup || spec.rollout.recover !== undefined) await deleteJobs(cluster);
+}
+
+/** Revocations outlive the cluster, for one that is created again with the same CA. */
+async function forgetCertificates(cluster: KubeCluster): Promise<void> {
+  const { ports, spec } = cluster;
+  const names = [issuedRecordName(spec), revocationsName(spec)];
+  const [record, list] = await Promise.all(names.map((name) => cluster.get("v1", "ConfigMap", name)));
+  if (!list && contains(record?.metadata.labels, clusterLabels(spec)))
+    await ports.kube.delete("v1", "ConfigMap", spec.namespace, issuedRecordName(spec));
 }
 
 /** The pods of an update's Jobs would hold their volumes for hours. A user who may not delete Jobs has not created any. */

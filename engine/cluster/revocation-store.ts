@@ -18,7 +18,10 @@ export function revocationsOn(kube: KubePort): RevocationStore {
     async write(cluster, text) {
       const { namespace } = cluster;
       const metadata = { name: issuedRecordName(cluster), namespace, labels: labels(cluster, "ledger") };
-      await kube.apply({ apiVersion: "v1", kind: "ConfigMap", metadata, data: { [RECORD_KEY]: text } });
+      await kube.apply(
+        { apiVersion: "v1", kind: "ConfigMap", metadata, data: { [RECORD_KEY]: text } },
+        { isInert: true },
+      );
     },
 
     async lists(cluster) {

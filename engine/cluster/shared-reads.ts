@@ -1,4 +1,5 @@
-import { type KubePorts, PLAIN_READS, type Ports, type SharedReads } from "../ports";
+import type { KubeObject } from "../../manifests";
+import { type ApplyOptions, type KubePorts, PLAIN_READS, type Ports, type SharedReads } from "../ports";
 import { early } from "./wait";
 
 /** As long as the verdict of a health check stays valid. */
@@ -21,6 +22,8 @@ export function sharingReads(ports: KubePorts): KubePorts {
     intercepted(ports[port], (name, call) => (...args: unknown[]) => {
       const ask = (): Promise<unknown> => call(...args) as Promise<unknown>;
       if (SHARED[port].includes(name)) return reads.recall([name, ...args], ask);
+      const inert = inertObject(args);
+      if (inert) return ask().finally(() => reads.forgetObject(inert));
       const isRead = (PLAIN_READS[port] as readonly PropertyKey[]).includes(name) || isDryRun(args);
       // A watch is a pause, too.
       return isRead && name !== "nextPodChange" ? ask() : reads.unshared(() => ask().finally(() => reads.forget()));
@@ -81,10 +84,19 @@ class Answers implements SharedReads {
   forget(): void {
     this.answers.clear();
   }
+
+  forgetObject(name: string): void {
+    for (const key of this.answers.keys()) if (key.includes(`"${name}"`)) this.answers.delete(key);
+  }
 }
 
 function isDryRun([, options]: unknown[]): boolean {
   return (options as { dryRun?: boolean } | undefined)?.dryRun === true;
+}
+
+/** The name of the object, if the call applies one with `isInert`. */
+function inertObject([object, options]: unknown[]): string | undefined {
+  return (options as ApplyOptions | undefined)?.isInert && (object as KubeObject).metadata.name;
 }
 
 type Method = (...args: never[]) => unknown;

@@ -26,6 +26,8 @@ export interface LiveIssuer {
 }
 
 export interface ApplyOptions {
+  /** Set if nothing reacts to the object, so that the answers to reads of other objects stay valid. */
+  isInert?: true;
   dryRun?: boolean;
   /** Default: `pulumi-etcd`. Use another manager for fields that Pulumi's own apply must not remove. */
   fieldManager?: string;

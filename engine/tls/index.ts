@@ -37,6 +37,7 @@ export {
 } from "./repair";
 export {
   enforcementFaults,
+  noteCertificates,
   readsList,
   restoreRevocations,
   retireCertificates,

@@ -95,8 +95,8 @@ export const reissueCertificates: KubeAction<Trust | undefined, boolean | undefi
 
   run({ cluster, request, previous, journal }, finalCas) {
     const stored = cluster.retry("the revocations to be read", () => revocationsFor(cluster, request));
-    const spent = early(stored.then(spentKeys));
-    return sourceOf(cluster.spec).sync(cluster, { previous, finalCas: finalCas?.pem, spentKeys: spent }, journal);
+    const leaves = { previous, finalCas: finalCas?.pem, spentKeys: early(stored.then(spentKeys)) };
+    return sourceOf(cluster.spec).sync(cluster, leaves, journal);
   },
 };
 

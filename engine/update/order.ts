@@ -30,6 +30,7 @@ import {
   keptTrust,
   mountsSpecSecrets,
   mustAwaitNewCertificates,
+  noteCertificates,
   reissueCertificates,
   renewExpired,
   renewForRemoval,
@@ -185,7 +186,11 @@ async function trustNewCa(update: Update): Promise<Trust | undefined> {
 /** Has cert-manager issue the certificates that are due, and waits for them. Returns whether any certificate is new. */
 async function issueCertificates(update: Update, finalCas: Trust | undefined): Promise<boolean | undefined> {
   await update.do(deleteTestCertificates);
-  return withCaFiles(update, () => update.do(reissueCertificates, finalCas));
+  return withCaFiles(update, async () => {
+    const areNew = await update.do(reissueCertificates, finalCas);
+    await update.do(noteCertificates);
+    return areNew;
+  });
 }
 
 /** Fixes whatever would fail the health check: expired or untrusted certificates, a full disk, and the NOSPACE alarm. */

@@ -19,6 +19,7 @@ import {
   observe,
   readBundle,
   readEarly,
+  readRecord,
   readRevocations,
   runningUpdate,
 } from "../cluster";
@@ -100,6 +101,7 @@ export function readAheadOfCertificates(cluster: Cluster): void {
   readEarly(cluster.ports, () => [
     hasProbes(cluster),
     issuerOutages(cluster),
+    spec.tls && readRecord(cluster),
     readBundle(cluster),
     ...issued.map(({ alias }) => cluster.get(CERT_MANAGER, "Certificate", certificateName(spec, alias))),
   ]);

@@ -153,6 +153,19 @@ test("a cluster without a record revokes the current certificate, and says that 
   expect(preview.warnings.join()).toContain("no update has seen");
 });
 
+test("the certificate of a rotation that has failed is revoked, too", async () => {
+  const story = await Story.begin({ ca: {} });
+  const [, orders] = story.world.clients.applications;
+  orders.isBroken = true;
+  await expect(story.once(story.spec({ ...BOTH, rotate: "1" }))).rejects.toThrow("is not ready");
+  const thief = story.steal("client-orders");
+  orders.mend();
+  story.world.timeline.advance(60_000);
+  await story.step({ ...BOTH, rotate: "2" });
+  await story.step({ ...GENERATION.tls, rotate: "2" });
+  thief.expectShutOut();
+});
+
 test("expired entries are dropped, without a restart", async () => {
   const story = await Story.begin(CA_A, { tls: { clients: [{ name: "orders", reloads: true }] } });
   story.world.clients.applications = [];

@@ -1,7 +1,8 @@
 import { type CodedProblem, type LeafAlias, same } from "../../../config";
-import type { Action, Running, Update } from "../../action";
+import { type Action, type KubeAction, revocationsFor, type Update } from "../../action";
 import {
   type Cluster,
+  isOnKubernetes,
   type RevocationList,
   type Revocations,
   refreshMounts,
@@ -20,7 +21,7 @@ import {
   startsGeneration,
   withSightings,
 } from "./record";
-import { readSightings, removedClients } from "./sightings";
+import { mayStartGeneration, readSightings, removedClients } from "./sightings";
 
 /*
  * A revocation has two steps. The first half notes which certificates a client has, before it gets a new one. The second
@@ -47,14 +48,43 @@ interface Seen {
   revoked: Revocations;
 }
 
-async function see(update: Update, mayRetire: boolean): Promise<Seen> {
-  const { revocations: stored = { clients: {} } } = await update.look();
+/** Undefined if there is nothing to revoke or to check, which spares most updates the reads. */
+async function see(update: Update, mayRetire: boolean): Promise<Seen | undefined> {
+  const { revocations: stored } = await update.look();
+  if (!stored || !update.request.spec.tls) return undefined;
+  const removed = removedClients(update, stored);
+  const isIdle = !stored.list && dueRevocations(stored, []).length + removed.length === 0;
+  // Hosts have no other step that notes the certificates.
+  if (isIdle && !mayStartGeneration(update, stored) && isOnKubernetes(update.cluster)) return undefined;
   const now = update.cluster.ports.clock.now();
-  const sightings = update.request.spec.tls ? await readSightings(update, stored) : [];
+  const sightings = await readSightings(update, stored);
   const noted = withSightings(stored, sightings, now, mayRetire);
-  const due = update.request.spec.tls ? dueRevocations(noted, removedClients(update, stored)) : [];
+  const due = dueRevocations(noted, removed);
   return { stored, sightings, noted, due, revoked: afterRevoking(noted, due, now) };
 }
+
+/** Records the certificates that the clients have now, because the next update may replace them. */
+export const noteCertificates: KubeAction = {
+  needsKubernetes: true,
+  keepsState: true,
+  sharesReads: true,
+  readOnly: "plan",
+  plan: async () => ({}),
+
+  async run(running) {
+    const { cluster, request } = running;
+    if (!request.spec.tls) return;
+    const note = async (): Promise<void> => {
+      const stored = (await revocationsFor(cluster, request))!;
+      const noted = withSightings(stored, await readSightings(running, stored), cluster.ports.clock.now());
+      await store(cluster, noted, stored);
+    };
+    // The next step needs the look, and the write takes no time beside it.
+    await Promise.all([cluster.retry(READING, note), running.look()]);
+  },
+};
+
+const READING = "the clients' certificates to be read";
 
 async function problemsOf(
   update: Update,
@@ -62,7 +92,7 @@ async function problemsOf(
   isFinal = false,
 ): Promise<CodedProblem[]> {
   const { spec } = update.request;
-  if (!spec.tls || !revoked.list) return [];
+  if (!revoked.list) return [];
   return [
     ...enforcementProblems(spec),
     ...spentKeyProblems(update, noted, sightings),
@@ -79,17 +109,19 @@ export const retireCertificates: Action = {
 
   async plan(planning) {
     const seen = await see(planning, true);
+    if (!seen) return {};
     refuse(await problemsOf(planning, seen));
     const steps = retireSteps(seen);
     return steps.length > 0 ? { steps, after: { revocations: seen.noted }, kind: "reissue" } : {};
   },
 
   async run(running) {
-    const seen = await running.cluster.retry("the clients' certificates to be read", () => see(running, true));
+    const { cluster, journal } = running;
+    const seen = await cluster.retry(READING, () => see(running, true));
+    if (!seen) return;
     refuse(await problemsOf(running, seen));
-    const steps = retireSteps(seen);
-    if (steps.length > 0) await store(running, seen.noted);
-    for (const step of steps) running.journal.note(step, "CertificateSynced");
+    if (await store(cluster, seen.noted, seen.stored)) running.forget();
+    for (const step of retireSteps(seen)) journal.note(step, "CertificateSynced");
   },
 };
 
@@ -97,7 +129,7 @@ function retireSteps({ stored, sightings }: Seen): PlanStep[] {
   return sightings.filter((each) => startsGeneration(stored, each)).map(({ alias }) => ({ kind: "retire", alias }));
 }
 
-/** Notes the clients' new certificates, and revokes those that are retired or whose client was removed. */
+/** Revokes the certificates that are retired or whose client was removed. */
 export const revokeCertificates: Action = {
   isPlannedOnce: true,
   keepsState: true,
@@ -106,6 +138,7 @@ export const revokeCertificates: Action = {
 
   async plan(planning) {
     const seen = await see(planning, false);
+    if (!seen) return {};
     refuse(await problemsOf(planning, seen));
     const steps = revokeSteps(seen);
     const warnings = revocationWarnings(planning.request.spec, seen.due);
@@ -114,13 +147,13 @@ export const revokeCertificates: Action = {
 
   async run(running) {
     const { cluster, journal } = running;
-    const seen = await cluster.retry("the clients' certificates to be read", () => see(running, false));
+    const seen = await cluster.retry(READING, () => see(running, false));
+    if (!seen) return;
     const { stored, revoked } = seen;
     refuse(await problemsOf(running, seen, true));
     const { observation } = await running.look();
-    const { clients = {}, list } = stored.recorded ?? {};
     // The record comes first: it restores a list that is missing, and so finishes an update that is killed in between.
-    if (!same({ clients, list }, revoked)) await store(running, revoked);
+    if (await store(cluster, revoked, stored)) running.forget();
     if (revoked.list && !same(stored.list, revoked.list)) await publish(observation.cluster, revoked.list);
     if (observation.workload) for (const step of revokeSteps(seen)) journal.note(step, "CertificateSynced");
   },
@@ -148,17 +181,19 @@ export const restoreRevocations: Action = {
   async run(running) {
     const { revocations, observation } = await running.look();
     if (!revocations?.isDamaged) return;
-    await store(running, revocations);
+    await store(running.cluster, revocations, revocations);
+    running.forget();
     await publish(observation.cluster, revocations.list!);
     // For a new cluster, the list is part of its creation.
     if (observation.workload) running.journal.note({ kind: "restore-revocations" }, "CertificateSynced");
   },
 };
 
-async function store(running: Running, revocations: Revocations): Promise<void> {
-  const { cluster } = running;
-  await cluster.retry("the record of client certificates to be written", () => writeRecord(cluster, revocations));
-  running.forget();
+/** Returns whether the record has changed. */
+async function store(cluster: Cluster, { clients, list }: Revocations, { recorded }: Revocations): Promise<boolean> {
+  if (same({ clients, list }, recorded ?? { clients: {} })) return false;
+  await cluster.retry("the record of client certificates to be written", () => writeRecord(cluster, { clients, list }));
+  return true;
 }
 
 /**

@@ -63,6 +63,14 @@ export function removedClients(update: Update, { clients }: Revocations): LeafAl
   return earlier.filter((alias) => applicationOf(alias) !== undefined && !wanted[alias]);
 }
 
+/** Whether some client's generation is not the one that the record or the last config has. */
+export function mayStartGeneration(update: Update, { clients }: Revocations): boolean {
+  const previous = previousClients(update);
+  return (Object.entries(wantedClients(update)) as [LeafAlias, { generation?: number }][]).some(
+    ([alias, { generation = 1 }]) => generation !== (clients[alias]?.generation ?? previous[alias]?.generation ?? 1),
+  );
+}
+
 /** Reads the certificates of every client of the config, and of those that have left it. */
 export function readSightings(update: Update, stored: Revocations): Promise<Sighting[]> {
   const [wanted, previous] = [wantedClients(update), previousClients(update)];

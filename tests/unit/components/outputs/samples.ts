@@ -7,6 +7,9 @@ const restoring = (from) => ({
 });
 const timeouts = { stepTimeout: "5m", issueTimeout: "5m", lockTimeout: "5m" };
 const maintenance = { defragment: "1", keepRevisions: 100, defragmentAbove: { freePercent: 50, minSize: "1Gi" } };
+const generations = {
+  tls: { ca: {}, clients: [{ name: "a", generation: 2 }], certificates: [{ alias: "client", generation: 2 }] },
+};
 const permissions = [{ prefix: "/app/", access: "read" }, { key: "/lock" }];
 
 /** Arguments of `EtcdCluster` that have every key between them. */
@@ -24,6 +27,7 @@ export const CLUSTERS = [
   },
   { tls: { ca: {}, pauseCAChange: false, clients: [{ name: "a", restart: ["deployment/a"], reloads: true }] } },
   { tls: { ca: {}, trustBundle: { labels: { a: "b" }, annotations: { a: "b" } } } },
+  generations,
   { auth: { secretName: "root", enabled: true } },
   { auth: { secretName: "root", users: [{ name: "app", secretName: "app", permissions }] } },
   restoring({ claim: "old", image: "localhost/shell:1" }),
@@ -72,6 +76,7 @@ export const HOSTS = [
   },
   { rollout: timeouts, maintenance, tls: { ca: {}, rotate: "1", pauseCAChange: false, trustedCAs: [{ pem: CA_B }] } },
   { tls: { ca: {}, client: { plaintextOnLoopback: true } } },
+  generations,
   { rollout: { replace: host.name, recover: host.name } },
   { backup: { schedule: "@daily", directory: "/mnt", before: true, restore: { snapshot: "a.db", discard: true } } },
 ].map((args) => JSON.parse(JSON.stringify({ hosts: [host], ...args })));

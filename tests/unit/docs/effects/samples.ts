@@ -246,7 +246,8 @@ export const STEERING: RegExp[] = [
   /^rollout\.(\w+Timeout|replace|recover|skipChecks)$/,
   /^storage\.(labels|annotations)$/,
   /^tls\.(secrets|pauseCAChange|rotate|trustBundle)/,
-  /^tls\.clients\[\]\.(restart|reloads)$/,
+  /^tls\.clients\[\]\.(restart|reloads|generation)$/,
+  /^tls\.certificates\[\]\.generation$/,
   /^tls\.trustedCAs\[\]\.(configMap|secret)\./,
 ];
 

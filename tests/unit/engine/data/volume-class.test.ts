@@ -49,6 +49,6 @@ test.each([
 ])("the Jobs go with the cluster, if the user may delete them: %s", async (may, count) => {
   const kube = { missingPermissions: async (rights) => (may ? [] : rights), delete: jest.fn() };
   const spec = plainSpec(3, { backup: { schedule: "@daily" } });
-  await forgetCluster({ spec, ports: { kube }, workload: async () => undefined });
+  await forgetCluster({ spec, ports: { kube }, workload: async () => undefined, get: async () => undefined });
   expect(kube.delete.mock.calls.filter(([, kind]) => kind === "Job")).toHaveLength(count);
 });

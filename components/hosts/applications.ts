@@ -18,7 +18,7 @@ interface Last {
 }
 
 /** What the last update has stored. If it has not listed the applications, their certificates are in the state. */
-export async function lastOfHosts(component: pulumi.Resource): Promise<Last> {
+export async function lastOfHosts(component: pulumi.Resource): Promise<Last | undefined> {
   const [[last], signed] = await Promise.all([
     recordedChildren<Last>(component, "pulumi-nodejs:dynamic/etcd:HostRollout"),
     recordedChildrenBySuffix<{ certPem: string }>(
@@ -27,7 +27,7 @@ export async function lastOfHosts(component: pulumi.Resource): Promise<Last> {
       /^-client-/,
     ),
   ]);
-  if (!last) return {};
+  if (!last) return undefined;
   const { applications, revocations } = last;
   // An update that has stored a record has listed them, even if there were none.
   const unlisted = revocations

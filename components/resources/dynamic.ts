@@ -371,7 +371,7 @@ export interface HostRolloutArgs {
   formerLeaves?: pulumi.Input<PemLeaf[]> | undefined;
   /** See `handedApplications` and `lastOfHosts`. */
   applications?: object | undefined;
-  last?: Promise<object>;
+  last?: Promise<object | undefined>;
   ownServer?: pulumi.Input<LeafSpec> | undefined;
   /** The argument with which the program issues the certificates itself. */
   issuedWith?: "tls.ca" | "caKey" | undefined;

@@ -143,6 +143,12 @@ function unpruned({ metadata, spec, ...object }): Properties {
   return { ...object, metadata: annotated(metadata), spec: spec && { ...spec, ...ofKey } };
 }
 
+/** cert-manager now keeps the requests of a client. It reissues no certificate for that field. */
+function withHistory(object: Properties): Properties {
+  const isOfClient = object.kind === "Certificate" && /^etcd-client(-|$)/.test(object.metadata.name);
+  return isOfClient ? { ...object, spec: { ...object.spec, revisionHistoryLimit: 100 } } : object;
+}
+
 test("there are recorded states for every source of certificates", () => {
   const recorded = recordedStates().map(([path]) => path);
   expect(recorded).toEqual(
@@ -195,7 +201,9 @@ describe.each(recordedStates())("%s", (_, state) => {
   test.each(named(others(state)))("%s is declared with the same inputs", (_, resource) => {
     const { inputs, replacementTrigger, protect } = successor(resource);
     const before = taken({ ...resource, inputs: declarable(resource.inputs) }, state);
-    expect(declarable(inputs)).toEqual(resource.type.startsWith("kubernetes:") ? unpruned(before) : before);
+    expect(declarable(inputs)).toEqual(
+      resource.type.startsWith("kubernetes:") ? withHistory(unpruned(before)) : before,
+    );
     expect(replacementTrigger).toEqual(resource.replacementTrigger);
     // The headless Service now shares the protection of the workload.
     const model = resource.id.endsWith("-pods")

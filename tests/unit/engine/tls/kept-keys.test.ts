@@ -1,3 +1,4 @@
+import { chainsTo } from "../../../../engine/x509";
 import { Scenario, tlsSpec } from "../../../simulation/world";
 import { ownCaSpec } from "../../../simulation/world/specs";
 
@@ -37,5 +38,7 @@ test("a paused rotation can be rolled back to a config that keeps its keys", asy
   const scenario = await Scenario.settled(from("ca-a", "Never"));
   await scenario.once(from("ca-b", "Always", { pauseCAChange: true }));
   await scenario.once(from("ca-a", "Never"));
-  expect((await scenario.once(from("ca-a", "Never"))).preview.plan).toEqual([]);
+  const { secrets, issuers } = scenario.world.certManager;
+  const { authority } = issuers.get("Issuer/ca-a")!;
+  expect(chainsTo(secrets.get("db-server-cert")!.certificate, authority.certificate)).toBe(true);
 });

@@ -3,12 +3,13 @@ import type { Planning } from "../action";
 import { lowerQuotaProblems } from "../checks";
 import { type HostsCluster, refuse } from "../cluster";
 import type { PlanStep } from "../plan";
+import { revokeCertificates } from "../tls";
 import { EARLY_STEP, type HostsWork, handOverLeaves, UNFINISHED } from "./actions";
 import type { ClusterPresence } from "./presence";
 import { hostsMissingFiles } from "./provision";
 
 /** The kinds of steps that leave the members unchanged. */
-const HARMLESS: PlanStep["kind"][] = ["adopt", "decline", "uninstall"];
+const HARMLESS: PlanStep["kind"][] = ["adopt", "decline", "uninstall", "retire", "restore-revocations"];
 
 /**
  * Ends a preview that adds or removes members, because the other actions would plan from members that do not exist yet.
@@ -27,9 +28,11 @@ export async function endAfterMembershipChange(
   if (work.isEarly) planning.add({ steps: [EARLY_STEP] });
   else if (work.presence.start !== "restore")
     await planning.do(handOverLeaves, { ...work, provisioned: hostsMissingFiles(work, observation) });
+  await planning.do(revokeCertificates);
+  const revokes = planning.partsOf(revokeCertificates).some(({ steps = [] }) => steps.length > 0);
   // An early preview does not know the CAs.
   const known = changes.filter(({ path }) => !(work.isEarly && path.startsWith("tls.trustedCAs")));
-  if (templateChanged || known.some(({ path }) => /^(tls|version|maintenance)\b/.test(path)))
+  if (templateChanged || revokes || known.some(({ path }) => /^(tls|version|maintenance)\b/.test(path)))
     planning.add({ steps: [{ kind: "further", mayRestart: true }], notes: [UNFINISHED] });
   return kind;
 }

@@ -66,7 +66,9 @@ describe("on hosts", () => {
 
   test.each([undefined, 2])("generation %s ends the watch of a copy with one rolling restart", async (generation) => {
     const { driver, thief, before } = await begin();
-    expect(await driver.job(TLS, having(generation))).toMatchObject({ exit: 0 });
+    const { exit, plan } = await driver.job(TLS, having(generation));
+    expect(exit).toBe(0);
+    expect(plan.join("\n")).toMatch(/revoke the old client-orders.*Rolling restart 1 of 1/s);
     thief.expectShutOut();
     expect(driver.scenario.invariants.evictions.length - before).toBe(3);
     expect(await driver.job(TLS, { ...having(generation), isPreview: true })).toMatchObject({ hasChanges: false });
@@ -75,10 +77,19 @@ describe("on hosts", () => {
     driver.scenario.verify();
   });
 
+  test("the plan that removes a host also has the revocation", async () => {
+    const { driver, thief } = await begin();
+    driver.hosts.pop();
+    const { exit, plan } = await driver.job(TLS, having());
+    expect(exit).toBe(0);
+    expect(plan.join("\n")).toMatch(/revoke the old client-orders.*other changes are planned/s);
+    thief.expectShutOut();
+  });
+
   test("root's supplied certificate is revoked", async () => {
     const { driver } = await begin();
     const thief = new Thief(driver.world, driver.supplied.leaves.client.certificate);
-    const next = { tls: { certificates: [{ alias: "client", generation: 2 }] } };
+    const next = { tls: { ...SUPPLIED, certificates: [{ alias: "client", generation: 2 }] } };
     const more = { applications: having(1).more.applications };
     expect((await driver.job(next, { more })).errors.join()).toMatch(/certificates\.client.*with a new key/);
     driver.supply({});

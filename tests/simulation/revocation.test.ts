@@ -1,6 +1,6 @@
 import "./world/quick";
 import { certificateOf } from "../../config";
-import { giveSecret, killEverywhere, Scenario, tlsSpec } from "./world";
+import { ANY_NAME, giveSecret, killEverywhere, Scenario, tlsSpec } from "./world";
 import { CA_A } from "./world/client-story";
 import { QUICK_STRIDE } from "./world/killed";
 import { preview, refresh } from "./world/program";
@@ -323,7 +323,7 @@ describe("the update refuses before any change", () => {
 
   test("a supplied certificate with the old key, or with the serial number of a revoked one", async () => {
     const secrets = { server: "given-given-server", peer: "given-given-peer", client: "given-given-client" };
-    const story = await Story.begin({ secrets }, { tls: {} });
+    const story = await Story.begin({ secrets, ...ANY_NAME }, { tls: {} });
     const supply = (alias, serial) => giveSecret(story.world, secrets[alias], { ca: "given", serial });
     const thief = story.steal("client");
     expect(await refused(story, ROOT(2))).toMatch(/tls\.secrets\.client.*Supply a certificate with a new key/s);

@@ -13,22 +13,28 @@ const UPDATE_MS = 900_000;
 const GATEWAY = { name: "gateway", password: "3f9c1e7a5b2d8c4f6e0a9b1d" };
 const ORDERS = "etcd-client-orders-cert";
 
+function applications(...others) {
+  const clients = [{ name: GATEWAY.name, commonName: "" }, ...others];
+  const users = [{ name: GATEWAY.name, secretName: GATEWAY.name }, ...others.map(({ name }) => ({ name }))];
+  return {
+    "etcd:tls.clients": JSON.stringify(clients.map((each) => ({ ...each, reloads: true }))),
+    "etcd:auth.users": JSON.stringify(users.map((user) => ({ ...user, permissions: [{ prefix: "e2e/" }] }))),
+  };
+}
+
 describeOnCluster("a leaked key, on three members with users and the HTTP gateway", () => {
   const { step, current } = onScenario({ name: "leak", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
     const { kube, namespace, stack } = scenario;
     await putUserSecret(kube, namespace, "root", { name: "root", password: "7d1b9e3c5a8f2c4e6b0d7a9f" });
     await putUserSecret(kube, namespace, GATEWAY.name, GATEWAY);
-    const users = [{ name: "orders" }, { name: GATEWAY.name, secretName: GATEWAY.name }];
-    const clients = [{ name: GATEWAY.name, commonName: "" }, { name: "orders" }];
     await stack.set({
       "etcd:tls.issuer.generation": "1",
       // So that the copy opens the peer port, too.
       "etcd:tls.peer.membersOnly": "false",
-      "etcd:tls.clients": JSON.stringify(clients.map((each) => ({ ...each, reloads: true }))),
       "etcd:settings.httpPort": "2383",
       "etcd:auth.secretName": "root",
       "etcd:auth.enabled": "true",
-      "etcd:auth.users": JSON.stringify(users.map((user) => ({ ...user, permissions: [{ prefix: "e2e/" }] }))),
+      ...applications({ name: "orders" }),
     });
   });
 
@@ -49,11 +55,11 @@ describeOnCluster("a leaked key, on three members with users and the HTTP gatewa
     await eventually("a new certificate", 60_000, () => kube.get("v1", "Secret", ORDERS, namespace));
   }
 
-  async function expectShutOut(name, edit, copies) {
+  async function expectShutOut(name, config, copies) {
     const scenario = current();
     const names = scenario.members.map((member) => member.name);
     for (const copy of copies) expect(await copy.readableThrough("e2e/1")).toEqual(names);
-    await edit(scenario.stack);
+    await scenario.stack.set(config);
     const seen = await underLoad(scenario, name, { ...OVER_TLS, keepsStreams: true }, async () => {
       try {
         for (const copy of copies) await copy.watch("e2e/");
@@ -88,7 +94,7 @@ describeOnCluster("a leaked key, on three members with users and the HTTP gatewa
       }
       await copySecret(scenario, ORDERS, "old-orders");
       expect(await portsOpenTo(scenario, "old-orders", [2383])).toEqual([2383]);
-      await expectShutOut("generation", (stack) => stack.set({ "etcd:tls.clients[1].generation": "2" }), copies);
+      await expectShutOut("generation", applications({ name: "orders", generation: 2 }), copies);
       expect(await portsOpenTo(scenario, "old-orders", [2380, 2383])).toEqual([]);
       expect(await portsOpenTo(scenario, ORDERS, [2383])).toEqual([2383]);
     },
@@ -98,11 +104,7 @@ describeOnCluster("a leaked key, on three members with users and the HTTP gatewa
   step(
     "removing the application with its user takes one rolling restart, too",
     async () => {
-      const remove = async (stack) => {
-        await stack.unset("etcd:tls.clients[1]");
-        await stack.unset("etcd:auth.users[0]");
-      };
-      await expectShutOut("removal", remove, [await LeakedCopy.of(current(), ORDERS)]);
+      await expectShutOut("removal", applications(), [await LeakedCopy.of(current(), ORDERS)]);
     },
     UPDATE_MS,
   );

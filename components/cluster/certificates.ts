@@ -30,7 +30,7 @@ import { type Dependency, declareObject } from "../resources/kubernetes-resource
 import { declarePrerequisites } from "../resources/prerequisites";
 import { ResourceGroup } from "../resources/resource-group";
 import { withForceOnConflict } from "./force-on-conflict";
-import { lastRevocationsOf } from "./last-spec";
+import { lastPasswordsOf, lastRevocationsOf } from "./last-spec";
 import { mayWait } from "./left-out";
 import { onlyIf } from "./only-if";
 import { declarePreviousSource, type PreviousSource } from "./pause";
@@ -77,7 +77,15 @@ export function declareTls(
   const needed = [...before, ...declarePrerequisites(name, cluster, { parent, connection, dependsOn: before })];
   const bundle = new TrustBundle(
     name,
-    { spec, owner, awaits, ca, caKey, lastRevocations: lastRevocationsOf(parent) },
+    {
+      spec,
+      owner,
+      awaits,
+      ca,
+      caKey,
+      lastRevocations: lastRevocationsOf(parent),
+      lastPasswords: lastPasswordsOf(parent),
+    },
     {
       parent,
       connection,

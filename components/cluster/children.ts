@@ -34,7 +34,7 @@ import { declareBackup, declareBackupClaim } from "./backup";
 import { declareTls } from "./certificates";
 import type { Clients } from "./clients";
 import { withForceOnConflict } from "./force-on-conflict";
-import { lastRestoreOf, lastRevocationsOf } from "./last-spec";
+import { lastPasswordsOf, lastRestoreOf, lastRevocationsOf } from "./last-spec";
 import { mayWait } from "./left-out";
 import { declareMigration } from "./migration";
 import { declareMonitoring } from "./monitoring";
@@ -125,6 +125,7 @@ export function declareChildren(
       adopt,
       lastRestore: lastRestoreOf(component),
       lastRevocations: lastRevocationsOf(component),
+      lastPasswords: lastPasswordsOf(component),
       // The trust bundle as it will be at the end of the update.
       settled: bundle?.finalCas,
       ca,

@@ -26,3 +26,9 @@ export async function lastRevocationsOf(cluster: pulumi.Resource): Promise<unkno
   const [last] = await recordedChildren<{ revocations?: unknown }>(cluster, "pulumi-nodejs:dynamic/etcd:Membership");
   return last?.revocations;
 }
+
+/** The versions of the Secrets from which the users' passwords were last set. */
+export async function lastPasswordsOf(cluster: pulumi.Resource): Promise<unknown> {
+  const [last] = await recordedChildren<{ secrets?: unknown }>(cluster, "pulumi-nodejs:dynamic/etcd:Authentication");
+  return last?.secrets;
+}

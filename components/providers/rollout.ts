@@ -16,6 +16,7 @@ import {
   renewalsOf,
   reportPlan,
   runRollout,
+  type SecretVersions,
   unknownCost,
   warnOfKnownBugs,
   withDestructive,
@@ -59,6 +60,8 @@ interface RolloutInputs extends AwaitingInputs, LastRun {
   lastRestore?: EtcdSpec;
   /** The copy that Membership has stored. */
   lastRevocations?: RevocationRecord;
+  /** The versions of the users' Secrets that Authentication has stored. */
+  lastPasswords?: SecretVersions;
   /** The steps of this rollout. Set by `check`, as are the fields below except `workloadChange`. */
   plan?: string[];
   operation?: LastOperation["operation"];
@@ -227,6 +230,7 @@ function requestOf(olds: Partial<RolloutInputs>, news: RolloutInputs): RolloutRe
     ...claimOf(olds, news),
     earlier: news.lastRestore && withDestructive([], news.lastRestore),
     revocations: news.lastRevocations,
+    passwords: news.lastPasswords,
     finalCas: ifKnown(settled),
     ca: ifKnown(ca),
     createsCaKey: isUnknown(caKey),

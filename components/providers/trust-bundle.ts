@@ -12,6 +12,7 @@ import {
   type RevocationRecord,
   readBundle,
   releaseTrustBundle,
+  type SecretVersions,
   type TrustRequest,
   withLiveBackupClaim,
 } from "../../engine";
@@ -32,6 +33,8 @@ interface TrustInputs extends AwaitingInputs {
   caKey?: string;
   /** The copy that Membership has stored. */
   lastRevocations?: RevocationRecord;
+  /** The versions of the users' Secrets that Authentication has stored. */
+  lastPasswords?: SecretVersions;
   /** Set by `check`, as are the fields below: the plan for the trust bundle. */
   plan?: string[];
   /** Revision of the final trust bundle, if a preview can know it. */
@@ -107,7 +110,7 @@ export const trustBundle: KubeMethods<TrustInputs> = {
 async function requestOf(
   ports: ProviderPorts,
   olds: Partial<TrustInputs>,
-  { spec, owner, ca, caKey, createsNoObjects, lastRevocations: revocations }: TrustInputs,
+  { spec, owner, ca, caKey, createsNoObjects, lastRevocations: revocations, lastPasswords: passwords }: TrustInputs,
   session: Session,
 ): Promise<TrustRequest> {
   const previous = await withLiveBackupClaim(new Cluster(ports, spec), olds.spec, session.remakesBackupClaim);
@@ -122,5 +125,6 @@ async function requestOf(
     previous,
     isUnrecorded,
     revocations,
+    passwords,
   };
 }

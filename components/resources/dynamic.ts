@@ -123,8 +123,9 @@ export interface TrustBundleArgs {
   ca?: pulumi.Input<string> | undefined;
   /** Identifies the key of the cluster's own CA. */
   caKey?: pulumi.Input<string> | undefined;
-  /** See `lastRevocationsOf`. */
+  /** See `lastRevocationsOf` and `lastPasswordsOf`. */
   lastRevocations?: Promise<unknown>;
+  lastPasswords?: Promise<unknown>;
 }
 
 /** The CA certificates that members accept. It adds a new CA before that CA issues any certificate. */
@@ -177,8 +178,9 @@ export interface RolloutArgs {
   awaits?: boolean | undefined;
   /** See `lastRestoreOf`. */
   lastRestore?: Promise<EtcdSpec | undefined>;
-  /** See `lastRevocationsOf`. */
+  /** See `lastRevocationsOf` and `lastPasswordsOf`. */
   lastRevocations?: Promise<unknown>;
+  lastPasswords?: Promise<unknown>;
   /** The final trust bundle from TrustBundle, PEM. */
   settled?: pulumi.Input<string> | undefined;
   /** The cluster's own CA, PEM. */

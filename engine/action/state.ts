@@ -62,6 +62,8 @@ export interface UpdateRequest extends OwnerClaim {
   earlier?: Request[] | undefined;
   /** The copy in the driver's state, for a cluster that has lost its own. */
   revocations?: RevocationRecord | undefined;
+  /** By user, the version of the Secret from which an update last set the password. Absent if that is unknown. */
+  passwords?: Record<string, string> | undefined;
   /** Whether the cluster was lost together with its record of certificates. */
   isRebuilt?: boolean | undefined;
   /** Only on hosts, whose spec has no applications: the certificates of this update and of the last one. */

@@ -71,6 +71,7 @@ export async function previewSecondHalf(
     spec,
     owner,
     isRebuilt: whole.isRebuilt,
+    passwords: state.passwords,
     finalCas,
     leaves,
     renewed,

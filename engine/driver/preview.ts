@@ -108,8 +108,8 @@ async function previewHalves(
     const hasFinalCas = !isDue && same(state.finished.tls, spec.tls);
     return { first: undefined, second: await previewSecondHalf(ports, request, hasFinalCas, true) };
   }
-  const first =
-    spec.tls && formed(await previewFirstHalf(ports, { spec, owner, previous: previousOf(request) }, state.trust));
+  const asked = { spec, owner, previous: previousOf(request), passwords: state.passwords };
+  const first = spec.tls && formed(await previewFirstHalf(ports, asked, state.trust));
   return { first, second: formed(await previewSecondHalf(ports, request, !first?.isDue)) };
 }
 

@@ -97,7 +97,7 @@ async function runFirstHalf(
   const { spec, owner } = whole;
   const cluster = new Cluster(ports, spec);
   await awaitOwnIssuer(cluster);
-  const request = { spec, owner, previous: previousOf(whole) };
+  const request = { spec, owner, previous: previousOf(whole), passwords: whole.state.passwords };
   const { isDue, facts, staleTokens } =
     planned ?? (await previewFirstHalf(viewOf(ports), request, applier.state.trust));
   const outcome = isDue ? await extendTrust(ports, { ...request, staleTokens }) : undefined;

@@ -14,7 +14,6 @@ import {
   observe,
   Refusal,
   ROOT,
-  readUser,
   readVersionedUser,
   refuse,
 } from "../cluster";
@@ -26,6 +25,7 @@ import { verifyEnabled } from "./enabling";
 import { outlivedByWatches } from "./losses";
 import { endingWatches } from "./open-watches";
 import { checkPassword } from "./password-check";
+import { changedInEtcd, maySetRoot, readRoot } from "./root-password";
 import { noteStaleTokens, readStaleTokens, renewTokens } from "./stale-tokens";
 import { type Account, accountStep, accountSteps, merged, type Wanted } from "./steps";
 import { findTokenLoss, type TokenLoss } from "./token-loss";
@@ -69,7 +69,7 @@ export async function planAccounts(
   last: LastAccounts,
   extent?: Extent,
 ): Promise<AccountPlan> {
-  const root = await readUser(ports, spec.namespace, spec.auth!);
+  const root = await readRoot(ports, spec);
   const { wanted, secrets } = await wantedAccounts(ports, spec, root, last, extent);
   const observation = await observe(new Cluster(ports, spec));
   const { cluster, workload, pods } = observation;
@@ -78,6 +78,8 @@ export async function planAccounts(
     : NONE;
   await refuseDeleted(observation, live);
   wanted.root.isNew = live.on && (await hasOtherPassword(cluster, pods));
+  if (wanted.root.isNew && !maySetRoot(root, last.secrets)) refuse([changedInEtcd(spec)]);
+  if (root.version !== undefined) secrets[ROOT] = root.version;
   const passwordless: string[] = [];
   // One at a time, because each check costs the member a bcrypt computation.
   for (const account of live.on ? wanted.accounts : []) {

@@ -1,11 +1,12 @@
 import { certificateOf, type EtcdSpec, ownCertificates, roleOf, type UserSpec } from "../../config";
 import { declaredWorkloads, readApplications, readVisibleClients } from "../applications";
-import { hasOtherPassword, type KubeObservation, Refusal, ROOT, readUser } from "../cluster";
-import type { AccountChange, Accounts, EtcdUser } from "../ports";
-import { goneUsers, permissionsOf, readAccount } from "./accounts";
+import { hasOtherPassword, type KubeObservation, Refusal, ROOT } from "../cluster";
+import type { AccountChange, Accounts } from "../ports";
+import { goneUsers, permissionsOf, readAccount, type SecretVersions } from "./accounts";
 import { lostRights } from "./losses";
 import { userNamesOf } from "./names";
 import { checkPassword } from "./password-check";
+import { maySetRoot, readRoot, type VersionedUser } from "./root-password";
 import { dropSteps, permissionSteps } from "./steps";
 
 /** Access is removed `first`, unless an application needs it until it has restarted. Then it goes `after moves`. */
@@ -15,10 +16,14 @@ export type Moment = "first" | "after moves";
 export async function findRemovals(
   observation: KubeObservation,
   live: Accounts,
-  { previous, moment }: { previous: EtcdSpec | undefined; moment: Moment },
+  {
+    previous,
+    moment,
+    passwords,
+  }: { previous: EtcdSpec | undefined; moment: Moment; passwords?: SecretVersions | undefined },
 ): Promise<AccountChange[]> {
   const { spec, ports } = observation.cluster;
-  const own = await readUser(ports, spec.namespace, spec.auth!);
+  const own = await readRoot(ports, spec);
   // Only a running workload that reads one of the new config's certificates can move during the update.
   const movable = (moment === "first" ? await readApplications(observation.cluster) : [])
     .filter(({ pods, leaves }) => pods.length > 0 && leaves.length > 0)
@@ -32,7 +37,7 @@ export async function findRemovals(
       .filter((name) => isDue(name) && name !== own.name)
       .flatMap((name) => dropSteps(live, name)),
     ...narrowed.flatMap((user) => permissionSteps(live, user.name, permissionsOf(user))),
-    ...(await changedPasswords(observation, live, own, moment)),
+    ...(await changedPasswords(observation, live, { own, moment, passwords })),
   ];
 }
 
@@ -71,28 +76,33 @@ function userIn({ auth }: EtcdSpec, name: string): UserSpec | undefined {
   return auth?.users?.find((user) => user.name === name);
 }
 
-/** A pod that reads the Secret keeps using the old password until it restarts. */
+/**
+ * Only a Secret that has changed counts, because an administrator may have replaced a leaked password in etcd alone. A pod
+ * that reads the Secret keeps using the old password until it restarts.
+ */
 async function changedPasswords(
   observation: KubeObservation,
   live: Accounts,
-  own: EtcdUser,
-  moment: Moment,
+  { own, moment, passwords }: { own: VersionedUser; moment: Moment; passwords: SecretVersions | undefined },
 ): Promise<AccountChange[]> {
   const { cluster, pods } = observation;
   const { auth, namespace } = cluster.spec;
   const changed: { user: string; password: string; waitsFor: string | undefined }[] = [];
   // Without root's old password, no snapshot can be taken until the new one is set.
-  if (await hasOtherPassword(cluster, pods))
+  if (maySetRoot(own, passwords) && (await hasOtherPassword(cluster, pods)))
     changed.push({ user: ROOT, password: own.password, waitsFor: own.formerPassword && auth!.secretName });
   // One at a time, because each check costs the member a bcrypt computation.
-  for (const user of (auth!.users ?? []).filter(({ name, secretName }) => secretName && live.users[name])) {
+  for (const user of (auth!.users ?? []).filter(
+    ({ name, secretName }) => passwords && secretName && live.users[name],
+  )) {
     const { name } = user;
-    const { password } = await readAccount(cluster.ports, namespace, user).catch((error: Error) => {
+    const { password, version } = await readAccount(cluster.ports, namespace, user).catch((error: Error) => {
       // The Authentication resource reports a Secret that cannot be used.
       if (!(error instanceof Refusal)) throw error;
-      return { password: undefined };
+      return { password: undefined, version: undefined };
     });
-    if (password !== undefined && (await checkPassword(observation, { name, password })) === "other")
+    if (password === undefined || version === passwords![name]) continue;
+    if ((await checkPassword(observation, { name, password })) === "other")
       changed.push({ user: name, password, waitsFor: user.secretName });
   }
   const clients = moment === "first" && changed.length > 0 ? await readVisibleClients(cluster, []) : [];

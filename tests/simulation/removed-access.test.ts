@@ -151,6 +151,26 @@ test.each(["app", "job", "root"])("the old password of %s loses its watches", as
   expect([copy.isAdmitted, copy.watches]).toEqual([false, 0]);
 });
 
+test.each([
+  { name: "app", first: () => {} },
+  {
+    name: "root",
+    first: async (story, change) => {
+      story.world.etcdUser.password = "by hand";
+      await expect(story.once(story.spec(change))).rejects.toThrow(/changed in etcd.*a new one into the Secret/s);
+      story.putPassword("root", "by hand");
+    },
+  },
+])("no update brings back a password of $name that was replaced in etcd alone", async ({ name, first }) => {
+  const story = await PasswordStory.begin({ replicas: 1 });
+  const { accounts } = story.world;
+  accounts.change({ kind: "set-password", user: name, password: "by hand" });
+  const change = { rollout: { restart: "once" } };
+  await first(story, change);
+  await update(story, change);
+  expect(accounts.passwords[name]).toBe("by hand");
+});
+
 test("a user with a password goes before the snapshot, also without TLS", async () => {
   const story = new PasswordStory();
   const specOf = (users: object[], more = {}) =>

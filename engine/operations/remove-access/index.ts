@@ -109,7 +109,8 @@ async function readRemovals(
 ): Promise<{ live: Accounts; changes: AccountChange[] }> {
   const { cluster, pods } = observation;
   const live = await cluster.askAny(pods, (address) => cluster.ports.etcd.accounts(address, CALL_DEADLINE_MS));
-  return { live, changes: live.on ? await findRemovals(observation, live, { previous, moment }) : [] };
+  const { passwords } = update.request;
+  return { live, changes: live.on ? await findRemovals(observation, live, { previous, moment, passwords }) : [] };
 }
 
 /** For a preview that cannot ask the members. */

@@ -163,12 +163,15 @@ async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, sta
     former.ca.generation !== tls!.ca?.generation && {
       formerLeaf: state.ownCa.formerLeaf(former, tls!, run.dryRun) ?? UNKNOWN,
     };
-  const lastRevocations = state.dynamic.outputs("membership")?.revocations;
-  const bundle = tls && (await run.declare("trustBundle", { spec, owner, ca, caKey, lastRevocations }));
+  const stored = {
+    lastRevocations: state.dynamic.outputs("membership")?.revocations,
+    lastPasswords: state.dynamic.outputs("authentication")?.secrets,
+  };
+  const bundle = tls && (await run.declare("trustBundle", { spec, owner, ca, caKey, ...stored }));
   const leaves = tls && (await declareCertificates(run, ports, spec, state));
   const last = state.dynamic.outputs("membership")?.spec;
   const lastRestore = last?.backup?.restore && last;
-  const inputs = { spec, owner, settled: bundle?.settled, ca, caKey, leaves, lastRestore, lastRevocations, ...paused };
+  const inputs = { spec, owner, settled: bundle?.settled, ca, caKey, leaves, lastRestore, ...stored, ...paused };
   const rollout = await run.declare("rollout", inputs);
   const { trustRevision, completedAt } = rollout;
   if (!run.dryRun && !state.skipsWorkload) {

@@ -69,6 +69,7 @@ describeWithEtcd("updates in the simulated world, with the auth store of a real 
     const change = { kind: "set-password", user: "app", password: "by hand" };
     await etcd.changeAccounts(address({ name: "root", password: "first" }), change, 5000);
     expect(await changesBy()).toBe(0);
+    expect(await changesBy({ rollout: { restart: "once" } })).toBe(0);
   });
 
   test("two permissions for the same keys add up, and do not replace each other in every update", async () => {

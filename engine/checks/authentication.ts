@@ -86,10 +86,10 @@ function userProblem(spec: EtcdSpec, answer: Answer): CodedProblem | undefined {
 
 function wrongUser(spec: EtcdSpec, { denied, lacksRole, user = ROOT }: Answer): CodedProblem {
   const [{ namespace }, { secretName }] = [spec, spec.auth!];
-  const patch = `kubectl -n ${namespace} patch secret ${secretName} -p '{"stringData": {"formerPassword": "OLD"}}'`;
+  const patch = `\`kubectl -n ${namespace} patch secret ${secretName} -p '{"stringData": {"formerPassword": "OLD"}}'\``;
   const change =
     user === ROOT && maintainsUsers(spec)
-      ? `add the one that etcd still has as formerPassword, and update again: \`${patch}\``
+      ? `add the one that etcd still has as formerPassword, and update again: ${patch}`
       : `set it in etcd: \`etcdctl user passwd ${quote(user)}\`. Until then, updates can use the old one from the key formerPassword`;
   return {
     code: "ETCD_AUTH_FAILED",

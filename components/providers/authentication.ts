@@ -36,7 +36,7 @@ export const authentication: KubeMethods<AuthenticationInputs> = {
   async check(ports, olds, news, session) {
     if (hasUnknown(news.sketch?.auth)) return checkConfigOnly(ports, olds, { ...news, spec: news.sketch! });
     const { dryRun = false, spec } = news;
-    const planned = planAccounts(ports, spec, olds);
+    const planned = planAccounts(ports, spec, { spec: olds.spec, secrets: olds.secrets });
     // While the members change, a preview may get no answer. The update plans again when they are ready.
     const found = await (dryRun ? planned.catch((error: Error) => unlessRefused(error, ports, news)) : planned);
     if (!found) return { plan: [UNKNOWN_USER_STEPS] };

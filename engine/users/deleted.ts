@@ -66,12 +66,13 @@ export async function assertNoneComesBack(observation: Observation): Promise<voi
 function comesBack({ auth }: EtcdSpec, name: string, isUnfinished: boolean): CodedProblem {
   const hasPassword = auth!.users!.some((user) => user.name === name && user.secretName);
   const command = addUserCommand(name, hasPassword);
+  const elsewhere = hasPassword ? "also in its Secret" : "also as the commonName of its certificate";
   const watches = isUnfinished ? ". Its open watches last until an update has restarted the members" : "";
   return codedProblem(
     "ETCD_AUTH_FAILED",
     `auth.users[${name}].name`,
     name,
     `an update has deleted this user, and creating it again would admit every copy of its old key or password${watches}`,
-    `If this config is out of date, use the current one. Otherwise remove the user from ${keyName("auth.users")}, or give it another name. If nothing of it has leaked and you want the name back, run ${command} as root on the running cluster, and update again`,
+    `If this config is out of date, use the current one. Otherwise remove the user from ${keyName("auth.users")}, or give it another name, ${elsewhere}. If nothing of it has leaked and you want the name back, run ${command} as root on the running cluster, and update again`,
   );
 }

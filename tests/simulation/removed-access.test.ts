@@ -171,6 +171,15 @@ test.each([
   expect(accounts.passwords[name]).toBe("by hand");
 });
 
+test("a user that is back is in no plan", async () => {
+  const story = await PasswordStory.begin({ replicas: 1 });
+  await update(story, { auth: { users: [APP, WEB] } });
+  story.world.accounts.change({ kind: "add-user", user: "job", password: "first" });
+  const { preview, warnings } = await story.once(story.spec());
+  expect([...preview.notes, ...warnings].join("\n")).not.toContain("delete");
+  expect(story.world.accounts.known.users.job).toEqual(["job"]);
+});
+
 test("a user with a password goes before the snapshot, also without TLS", async () => {
   const story = new PasswordStory();
   const specOf = (users: object[], more = {}) =>

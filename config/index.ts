@@ -48,7 +48,7 @@ export {
   KUBERNETES_TYPE,
   MAX_REPLICAS,
 } from "./input";
-export { issuedFor } from "./issued-for";
+export { issuesNothingNew } from "./issued-for";
 export { JWT_KEY, type JwtSpec, SIGN_METHODS } from "./jwt";
 export { kubernetesFindings } from "./kubernetes";
 export * from "./names";

@@ -4,10 +4,9 @@ import {
   certificateOf,
   commonMetadataUnder,
   type EtcdSpec,
-  issuedFor,
+  issuesNothingNew,
   type LeafAlias,
   ownCertificates,
-  same,
   secretMetadata,
   withCode,
 } from "../../config";
@@ -174,7 +173,7 @@ function onlyTrusted(
 }
 
 export function assertTrusted(trusted: EtcdSpec, spec: EtcdSpec, name: string): void {
-  if (same(issuedFor(trusted), issuedFor(spec))) return;
+  if (issuesNothingNew(trusted, spec)) return;
   throw runError(
     withCode(
       "ETCD_PARTIAL_UPDATE",

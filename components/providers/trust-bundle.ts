@@ -1,4 +1,4 @@
-import { trustBundleName } from "../../config";
+import { issuesNothingNew, trustBundleName } from "../../config";
 import {
   assumedTrust,
   awaitOwnIssuer,
@@ -69,7 +69,9 @@ export const trustBundle: KubeMethods<TrustInputs> = {
     announce(session, news, { steps: part.steps, lockouts: [] });
     const { present, unfinished, expected, isProvisional } = facts;
     const storesProvisional = isProvisional && (isDue || olds.isProvisional);
-    return { plan, present, unfinished, expected, ...(storesProvisional && { isProvisional }) };
+    // `diff` gets the outputs, which still list a client that was removed without this resource running.
+    const isBack = olds.spec !== undefined && !issuesNothingNew(olds.spec, news.spec);
+    return { plan, present, unfinished: unfinished || isBack, expected, ...(storesProvisional && { isProvisional }) };
   },
 
   async checkReadOnly(ports, olds, news, session) {

@@ -1,4 +1,4 @@
-import { type EtcdSpec, issuedFor, same } from "../../config";
+import { type EtcdSpec, issuesNothingNew } from "../../config";
 import type { Findings } from "./findings";
 
 /** What a preview of the first half found, or what the last run of the first half stored. */
@@ -28,7 +28,7 @@ export function isTrustDue(olds: Partial<TrustFacts>, news: TrustFacts): boolean
   if (!news.present || news.unfinished || !olds.spec || olds.ca !== news.ca) return true;
   if (olds.isProvisional && !news.isProvisional) return true;
   const isNewCa = olds.expected !== undefined && news.expected !== undefined && olds.expected !== news.expected;
-  return isNewCa || !same(issuedFor(olds.spec), issuedFor(news.spec));
+  return isNewCa || !issuesNothingNew(olds.spec, news.spec);
 }
 
 /** What the first half contributes to the plan when it is not due. */

@@ -338,6 +338,27 @@ describe("the update refuses before any change", () => {
   });
 });
 
+test("a removal does not ask the issuer, but adding the client again does", async () => {
+  const story = await Story.begin(CA_A, { replicas: 1 });
+  story.prepare(REMOVAL);
+  const asks = async (tls) => (await story.step(tls)).recorded.some((step) => step.startsWith("ask "));
+  expect([await asks(REMOVAL.tls), await asks(BOTH)]).toEqual([false, true]);
+});
+
+test.each([
+  [CA_A, { rotate: "1" }],
+  [{ ca: {} }, { ca: { generation: 2 } }],
+])("a later update does not remove the client again: %j", async (source, change) => {
+  const story = await Story.begin(source, { replicas: 1 });
+  story.prepare(REMOVAL);
+  await story.step(REMOVAL.tls);
+  const { warnings } = await story.step({ ...REMOVAL.tls, ...change });
+  expect(warnings.join()).not.toContain("client-orders");
+  expect(JSON.parse(Object.values(story.world.configMaps.get("db-issued").data)[0]).clients).not.toHaveProperty(
+    "client-orders",
+  );
+});
+
 test("an application that does not become ready keeps its old certificate until it has moved", async () => {
   const story = await Story.begin(CA_A);
   const thief = story.steal("client-orders");

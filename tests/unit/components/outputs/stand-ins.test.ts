@@ -1,6 +1,6 @@
 import { isBesideMembers, withSampleValues } from "../../../../components/arguments/sample-values";
 import { commonPart, withLastValues } from "../../../../components/arguments/variants";
-import { isDeciding, issuedFor, NOT_KNOWN, parseSpec } from "../../../../config";
+import { isDeciding, issuesNothingNew, NOT_KNOWN, parseSpec } from "../../../../config";
 import { schemaOf, schemas } from "../../../../config/input";
 import { summarizePlan, summaryLines } from "../../../../engine";
 import { finalStage, renderWorkload } from "../../../../manifests";
@@ -29,14 +29,17 @@ const cases = new Map(
       .map((path) => [text(path), [{ tls: { issuer: {} }, ...args }, path]]),
   ),
 );
-const forMembers = (spec) => [renderWorkload(spec, { stage: finalStage(spec), trustRevision: "1" }), issuedFor(spec)];
+const forMembers = (spec) => renderWorkload(spec, { stage: finalStage(spec), trustRevision: "1" });
 
 test.each([...cases])("an unknown %s has stand-ins, which reach neither pods nor certificates", (_, [args, path]) => {
   const { spec } = parseSpec(args);
   const variants = withSampleValues(filled(args, [path], NOT_KNOWN));
   expect(variants).toHaveLength(2);
   const [first, second] = variants.map((variant) => variant.spec);
-  for (const each of [first, second]) expect(forMembers(each)).toEqual(forMembers(spec));
+  for (const each of [first, second]) {
+    expect(forMembers(each)).toEqual(forMembers(spec));
+    expect([issuesNothingNew(each, spec), issuesNothingNew(spec, each)]).toEqual([true, true]);
+  }
   const planned = withLastValues(first, second, spec);
   const lines = summaryLines(
     summarizePlan({ steps: [], notes: [] }, spec, planned),

@@ -17,17 +17,11 @@ import { runError } from "../arguments/run-error";
 import { OwnCa } from "../certificates/own-ca";
 import { keepProtectedCas } from "../certificates/protected-cas";
 import { declareOwnIssuer } from "../issuer/issuer";
-import {
-  CertificateSecret,
-  type ChildContext,
-  CopiedSecret,
-  type DynamicOptions,
-  LeafSecret,
-  TrustBundle,
-} from "../resources/dynamic";
+import { type ChildContext, type DynamicOptions, TrustBundle } from "../resources/dynamic";
 import { type Dependency, declareObject } from "../resources/kubernetes-resource";
 import { declarePrerequisites } from "../resources/prerequisites";
 import { ResourceGroup } from "../resources/resource-group";
+import { CertificateSecret, CopiedSecret, LeafSecret } from "../resources/secrets";
 import { withForceOnConflict } from "./force-on-conflict";
 import { lastPasswordsOf, lastRevocationsOf } from "./last-spec";
 import { mayWait } from "./left-out";

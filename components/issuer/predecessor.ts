@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type IssuerSpec, issuerName } from "../../config";
-import type { ChildContext, FormerRoute, IssuerSecretArgs } from "../resources/dynamic";
+import type { ChildContext } from "../resources/dynamic";
 import { findAllInState } from "../resources/own-state";
+import type { FormerRoute, IssuerSecretArgs } from "../resources/secrets";
 import { urnsOf } from "../resources/urns";
 import { sharedIssuers } from "./shared";
 

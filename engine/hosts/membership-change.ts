@@ -1,9 +1,8 @@
 import { classify, type OperationKind } from "../../config";
-import type { Planning } from "../action";
+import type { Action, Planning } from "../action";
 import { lowerQuotaProblems } from "../checks";
 import { type HostsCluster, refuse } from "../cluster";
 import type { PlanStep } from "../plan";
-import { revokeCertificates } from "../tls";
 import { EARLY_STEP, type HostsWork, handOverLeaves, UNFINISHED } from "./actions";
 import type { ClusterPresence } from "./presence";
 import { hostsMissingFiles } from "./provision";
@@ -13,11 +12,12 @@ const HARMLESS: PlanStep["kind"][] = ["adopt", "decline", "uninstall", "retire",
 
 /**
  * Ends a preview that adds or removes members, because the other actions would plan from members that do not exist yet.
- * Returns the kind of the update, or undefined if the preview continues.
+ * Only `revoke` needs no member. Returns the kind of the update, or undefined if the preview continues.
  */
 export async function endAfterMembershipChange(
   planning: Planning,
   work: HostsWork,
+  revoke: Action,
 ): Promise<OperationKind | undefined> {
   const { parts, previous, request } = planning;
   if (parts.every(({ steps = [] }) => steps.every(({ kind }) => HARMLESS.includes(kind)))) return undefined;
@@ -28,8 +28,8 @@ export async function endAfterMembershipChange(
   if (work.isEarly) planning.add({ steps: [EARLY_STEP] });
   else if (work.presence.start !== "restore")
     await planning.do(handOverLeaves, { ...work, provisioned: hostsMissingFiles(work, observation) });
-  await planning.do(revokeCertificates);
-  const revokes = planning.partsOf(revokeCertificates).some(({ steps = [] }) => steps.length > 0);
+  await planning.do(revoke);
+  const revokes = planning.partsOf(revoke).some(({ steps = [] }) => steps.length > 0);
   // An early preview does not know the CAs.
   const known = changes.filter(({ path }) => !(work.isEarly && path.startsWith("tls.trustedCAs")));
   if (templateChanged || revokes || known.some(({ path }) => /^(tls|version|maintenance)\b/.test(path)))

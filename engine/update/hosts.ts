@@ -128,7 +128,7 @@ const updateMembers: Action<HostsWork, Result> = {
 
   async plan(planning, work) {
     const { cluster, presence } = work;
-    const ended = await endAfterMembershipChange(planning, work);
+    const ended = await endAfterMembershipChange(planning, work, revokeCertificates);
     const drift = ended || presence.start === "bootstrap" ? [] : await memberTroubles(cluster, presence);
     planning.add({ warnings: drift, place: "first" });
     const operation = ended ?? (await updateHosts(planning, work));

@@ -116,7 +116,8 @@ async function tlsObjects({ kube, namespace }: Scenario): Promise<string[]> {
   const objects = await kube.listKinds(TLS_KINDS, namespace);
   return objects
     .filter(
-      ({ metadata: { name } }) => name.startsWith(`${CLUSTER}-`) && !/^etcd-(ca|bootstrap|ledger|migration)/.test(name),
+      ({ metadata: { name } }) =>
+        name.startsWith(`${CLUSTER}-`) && !/^etcd-(ca|bootstrap|ledger|issued|migration)/.test(name),
     )
     .map(({ kind, metadata }) => `${kind} ${metadata.name}`);
 }

@@ -46,7 +46,7 @@ const WRONG_ISSUERS: Refusal[] = [
   },
   {
     what: "the other kind of issuer",
-    set: issuer(0, "server", "etcd-ca", "ClusterIssuer"),
+    set: { ...issuer(0, "server", "etcd-ca", "ClusterIssuer"), "etcd:tls.client.allowedNames": "any" },
     says: ['issuerRef.kind = "ClusterIssuer"', "there is an Issuer of that name", "issuerRef.kind to Issuer"],
   },
   {

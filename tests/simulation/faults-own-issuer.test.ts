@@ -10,6 +10,7 @@ test.each([
   ["own-issuer: next generation", 6],
   ["own-issuer: rotate", 0],
   ["own-issuer: another application", 0],
+  ["own-issuer: replaced application", 3],
   ["own-issuer: allowed names", 3],
   ["own-issuer: all names", 3],
   ["issuer to own-issuer", 6],

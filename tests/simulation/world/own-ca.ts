@@ -74,7 +74,7 @@ export class OwnCa {
       const { dnsNames, ipAddresses, uris } = names;
       const { encoding } = privateKey;
       const wish = { commonName, duration, privateKey: { encoding }, dnsNames, ipAddresses, uris };
-      const made = { ...issue(ca, wish, ++this.count, this.now()), ca: ca.certificate };
+      const made = { ...issue(ca, wish, this.nextSerial(), this.now()), ca: ca.certificate };
       this.leaves.set(alias, { inputs, made });
     }
     return this.knownLeaves(tls)!;
@@ -89,7 +89,7 @@ export class OwnCa {
     const soon = this.now() + hoursOf(renewBefore) * 3_600_000;
     if (this.held?.inputs === inputs && isInTime(this.held.made.certificate, soon)) return this.held.made;
     if (dryRun) return undefined;
-    this.held = { inputs, made: issue(this.caOf(former.ca!)!, wish, ++this.count, this.now()) };
+    this.held = { inputs, made: issue(this.caOf(former.ca!)!, wish, this.nextSerial(), this.now()) };
     return this.held.made;
   }
 
@@ -99,6 +99,11 @@ export class OwnCa {
     if (!former) this.held = undefined;
     for (const generation of this.cas.keys()) if (!kept.includes(generation)) this.cas.delete(generation);
     for (const alias of this.leaves.keys()) if (!tls?.ca || !certificateOf(tls, alias)) this.leaves.delete(alias);
+  }
+
+  /** Real serial numbers are random, so these stay clear of the issuers'. */
+  private nextSerial(): number {
+    return 100_000 + ++this.count;
   }
 
   private caOf(ca: CaSpec): Authority | undefined {

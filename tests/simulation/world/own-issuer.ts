@@ -6,12 +6,14 @@ import { givenSpec, ownCaSpec, ownIssuerSpec, plainSpec, tlsSpec } from "./specs
 export function ownIssuerChanges(replicas) {
   const own = ownIssuerSpec(replicas);
   const named = ownIssuerSpec(replicas, { client: { allowedNames: ["web.example.org"] } });
+  const billing = { name: "billing" };
   return {
     "own-issuer: add": [plainSpec(replicas), own],
     "own-issuer: remove": [own, plainSpec(replicas)],
     "own-issuer: next generation": [own, ownIssuerSpec(replicas, { issuer: { generation: 2 } })],
     "own-issuer: rotate": [own, ownIssuerSpec(replicas, { rotate: "1" })],
-    "own-issuer: another application": [own, ownIssuerSpec(replicas, { clients: [{ name: "billing" }] })],
+    "own-issuer: another application": [own, ownIssuerSpec(replicas, { clients: [{ name: "orders" }, billing] })],
+    "own-issuer: replaced application": [own, ownIssuerSpec(replicas, { clients: [billing] })],
     "own-issuer: allowed names": [own, named],
     "own-issuer: all names": [named, own],
     "issuer to own-issuer": [tlsSpec(replicas), own],

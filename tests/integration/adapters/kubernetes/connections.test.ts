@@ -103,12 +103,23 @@ test("a 502 of a proxy is tried again", async () => {
 
 test("with a memory, a read is made once until something is written; a failure is not kept", async () => {
   const api = client({}, { memory: new Memory() });
-  answer = (_, response) => response.writeHead(requests.length === 1 ? 403 : 200).end(`[${requests.length}]`);
-  await expect(api.request(GET)).rejects.toThrow("403");
+  answer = (_, response) => response.writeHead(requests.length === 1 ? 400 : 200).end(`[${requests.length}]`);
+  await expect(api.request(GET)).rejects.toThrow("400");
   (await api.request(GET)).push("changed by its reader");
   expect(await api.request(GET)).toEqual([2]);
   await api.request({ ...GET, method: "DELETE" });
   expect(await api.request(GET)).toEqual([4]);
+});
+
+test("with a memory, a read that was denied is not sent again until the memory is cleared", async () => {
+  const memory = new Memory();
+  const api = client({}, { memory });
+  answer = (_, response) => response.writeHead(requests.length === 1 ? 403 : 200).end("{}");
+  await expect(api.request(GET)).rejects.toThrow("403");
+  await expect(api.request(GET)).rejects.toThrow("403");
+  memory.forget();
+  expect(await api.request(GET)).toEqual({});
+  expect(requests).toHaveLength(2);
 });
 
 describe("what kubectl accepts in a kubeconfig", () => {

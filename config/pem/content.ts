@@ -11,8 +11,9 @@ export interface Content {
   unusable: Unusable[];
 }
 
-/** A BEGIN or END marker at any position. Word processors merge dashes, and folded text can wrap at any space. */
-const MARKER = /-{1,5} ?(BEGIN|END)([A-Z0-9#\s]{1,40})(?=-)/g;
+/** Also matches the BEGIN and END lines of mangled blocks, which must be refused rather than skipped. */
+const MARKER = /\p{Dash}{1,5} ?(BEGIN|END)([A-Z0-9#\s]{1,40})(?=\p{Dash})/gu;
+const INTACT = /^-----BEGIN [A-Z0-9 ]+-----[^\S\r\n]*[\r\n]([^-]*)-----END [A-Z0-9 ]+-----/;
 
 /**
  * Block types by label, without spaces. `damaged...` applies only if the body is unreadable. Other blocks are skipped.
@@ -56,16 +57,16 @@ function blocksOf(text: string): Part[] {
     if (!kind) return [];
     if (marker[1] === "END") return markers[index - 1]?.[1] === "BEGIN" ? [] : [kind];
     const end = markers[index + 1];
-    return end?.[1] === "END" ? bodyParts(text.slice(marker.index + marker[0].length, end.index), kind) : [kind];
+    return end?.[1] === "END" ? blockParts(text.slice(marker.index, end.index + end[0].length + 5), kind) : [kind];
   });
 }
 
-function bodyParts(body: string, kind: Unusable): Part[] {
+function blockParts(block: string, kind: Unusable): Part[] {
   // A commented-out CA must not be trusted.
-  if (/^-+\s*#/.test(body) && /#\s*$/.test(body)) return [];
-  if (/Proc-Type:\s*4,\s*ENCRYPTED/.test(body)) return ["encryptedKey"];
+  if (/^[-A-Z0-9 ]+[\r\n]\s*#/.test(block) && /#\s*-----END/.test(block)) return [];
+  if (/Proc-Type:\s*4,\s*ENCRYPTED/.test(block)) return ["encryptedKey"];
   if (kind !== "damagedCertificate" && kind !== "damagedKey") return [kind];
-  const parts = derParts(fromBase64(body.replace(/^-+|-+$/g, "")) ?? Buffer.alloc(0));
+  const parts = derParts(fromBase64(INTACT.exec(block)?.[1] ?? "") ?? Buffer.alloc(0));
   return parts.length > 0 ? parts : [kind];
 }
 
@@ -73,7 +74,7 @@ function bodyParts(body: string, kind: Unusable): Part[] {
 export function certificatesIn(saved: SavedFile, file: PemError["file"]): X509Certificate[] {
   const { certificates, keys, unusable } = contentOf(saved);
   const lost = unusable.find((kind) => certificates.length === 0 || kind === "damagedCertificate" || kind === "pkcs7");
-  if (lost) throw holds(lost, file);
+  if (lost) throw holds(lost, file, saved);
   if (certificates.length === 0) {
     const rule = keys.length > 0 ? "holds only a private key" : nothingIn(saved);
     throw new PemError(rule, "Supply the certificate in PEM, from its BEGIN line to its END line", file);

@@ -1,3 +1,5 @@
+import { type SavedFile, textOf } from "./text";
+
 /** An unusable certificate or key file. Neither the rule nor the fix quotes its content. */
 export class PemError extends Error {
   override readonly name = "PemError";
@@ -25,12 +27,13 @@ export function orFault<T>(read: () => T): T | PemError {
   }
 }
 
+const DAMAGED = "is truncated or damaged";
 const COPY_AGAIN = "Copy it again from the original, from its BEGIN line to its END line";
 
 /** Content that users supply by mistake instead of a readable certificate or key, with the fix for each. */
 export const UNUSABLE = {
-  damagedCertificate: ["a certificate that is truncated or damaged", COPY_AGAIN],
-  damagedKey: ["a private key that is truncated or damaged", COPY_AGAIN],
+  damagedCertificate: [`a certificate that ${DAMAGED}`, COPY_AGAIN],
+  damagedKey: [`a private key that ${DAMAGED}`, COPY_AGAIN],
   encryptedKey: [
     "a private key that is encrypted with a passphrase, which etcd cannot ask for",
     "Decrypt it: `openssl pkey -in FILE -out plain.key`",
@@ -61,7 +64,16 @@ export const UNUSABLE = {
 
 export type Unusable = keyof typeof UNUSABLE;
 
-export function holds(kind: Unusable, file: PemError["file"]): PemError {
+/** What pasting does to a block. */
+const MANGLED: [RegExp, string][] = [
+  [/-----\\+[nr]/, "has escapes such as \\n instead of line breaks, as in JSON"],
+  [/(?!-)\p{Dash}-{0,4} ?(BEGIN|END)/u, "has typographic dashes, as from a word processor"],
+  [/BEGIN[A-Z0-9 ]{1,40}----- *[A-Za-z0-9+/]/, "has lost its line breaks, as in YAML without `|`"],
+  [/^> *-----BEGIN/m, "has `>` before its lines, as in a quoted mail"],
+];
+
+export function holds(kind: Unusable, file: PemError["file"], saved: SavedFile = ""): PemError {
   const [found, fix] = UNUSABLE[kind];
-  return new PemError(`holds ${found}`, fix, file);
+  const cause = MANGLED.find(([sign]) => sign.test(textOf(saved)))?.[1] ?? DAMAGED;
+  return new PemError(`holds ${found.replace(DAMAGED, cause)}`, fix, file);
 }

@@ -42,7 +42,7 @@ function parse({ certificate, key }: LeafFiles): { certificates: X509Certificate
   const isInKey = isBlank(certificate) && withKey.length > 0;
   const certificates = isInKey ? certificatesIn(key, "key") : certificatesIn(certificate, "certificate");
   if (keys.length > 0) return { certificates, keys };
-  if (unusable[0]) throw holds(unusable[0], isBlank(key) ? "certificate" : "key");
+  if (unusable[0]) throw isBlank(key) ? holds(unusable[0], "certificate", certificate) : holds(unusable[0], "key", key);
   const rule = withKey.length > 0 && !isBlank(key) ? "holds a certificate, but no private key" : nothingIn(key);
   throw new PemError(rule, "Supply the certificate's private key, in PEM", "key");
 }

@@ -1,18 +1,12 @@
 /** The content of a certificate or key file, as the user saved or pasted it. */
 export type SavedFile = string | Uint8Array;
 
-/** The text of a file without artifacts from editors, shells and JSON. */
+/**
+ * PEM and base64 are ASCII, to which UTF-16 adds only a byte order mark and zero bytes. A UTF-16 decoder would hide a CA
+ * that was appended in UTF-8, and cannot help if the program has read the file as UTF-8.
+ */
 export function textOf(file: SavedFile): string {
-  return (
-    Buffer.from(file)
-      .toString()
-      // PEM is ASCII, so this decodes UTF-16 of either byte order, even if it was appended to UTF-8 or read as UTF-8.
-      .replace(/[\0\p{Cf}\uFFFD]/gu, "")
-      .replace(/\\{1,4}u(00[0-7][0-9a-f])/gi, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)))
-      .replace(/\\{1,4}[nrt]|\r/g, "\n")
-      .replaceAll("\\/", "/")
-      .replace(/\p{Pd}/gu, "-")
-  );
+  return new TextDecoder().decode(Buffer.from(file)).replace(/[\0\uFFFD]/g, "");
 }
 
 export function isBlank(file: SavedFile): boolean {
@@ -21,7 +15,7 @@ export function isBlank(file: SavedFile): boolean {
 
 /** Undefined if the text is not base64. `Buffer.from` alone would skip wrong characters, and stop at the first padding. */
 export function fromBase64(text: string): Buffer | undefined {
-  const letters = text.replace(/[\s"'>]/g, "");
+  const letters = text.replace(/\s/g, "");
   if (!/^[A-Za-z0-9+/=]+$/.test(letters)) return undefined;
   return Buffer.concat(letters.split(/=+/).map((piece) => Buffer.from(piece, "base64")));
 }

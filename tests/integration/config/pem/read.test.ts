@@ -1,10 +1,11 @@
 import { rootCertificates } from "node:tls";
 import * as fc from "fast-check";
 import { type LeafFiles, orFault, PemError, readCas, readLeaf, samePem } from "../../../../config";
+import { containsPrivateKey } from "../../../../config/pem";
 import { chainFault } from "../../../../engine/x509";
 import { trustRevision } from "../../../../manifests";
 import { Authority } from "../../../simulation/world/pki";
-import { der, EDITS, ENCODINGS, FORMS, openssl, selfSigned } from "./saved";
+import { base64, der, EDITS, ENCODINGS, FORMS, MANGLED, openssl, selfSigned } from "./saved";
 
 const root = Authority.root("root");
 const middle = root.intermediate("middle");
@@ -17,6 +18,21 @@ const rsa = selfSigned("RSA");
 test.each(FORMS)("files are read with %s", (_, save) => {
   expect(readLeaf({ certificate: save(clean.certificate), key: save(key) })).toEqual(clean);
   expect(readCas(save(clean.certificate))).toBe(clean.certificate);
+});
+
+test.each(MANGLED)("a block with %s is refused with its cause, also among intact ones", (_, cause, mangle) => {
+  const mangled = mangle(middle.certificate);
+  for (const file of [mangled, `${root.certificate}${mangled}`, `${mangled}\n${root.certificate}`]) {
+    expect(() => readCas(file)).toThrow(cause);
+    expect(() => readCas(base64(file))).toThrow(/holds a certificate that/);
+  }
+  expect(() => readLeaf({ ...clean, key: mangle(key) })).toThrow(cause);
+  expect(containsPrivateKey(mangle(key))).toBe(true);
+});
+
+test("a CA that was appended in another encoding is not skipped", () => {
+  const files = [Buffer.from(root.certificate), Buffer.from(ENCODINGS["UTF-16"]!(middle.certificate))];
+  for (const each of [files, files.toReversed()]) expect(() => readCas(Buffer.concat(each))).toThrow(/mixes .*middle/);
 });
 
 test("one file with key, chain and duplicates is read in any order, after any edits, in any encoding", async () => {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { PemLeaf, SavedFile } from "../../../../config";
 
-const base64 = (file: SavedFile): string => Buffer.from(file).toString("base64");
+export const base64 = (file: SavedFile): string => Buffer.from(file).toString("base64");
 const bodies = (pem: string): string[] => pem.split(/-----.*-----/).filter((body) => body.trim() !== "");
 const utf16 = (text: string): Buffer => Buffer.from(`\uFEFF${text}`, "utf16le");
 
@@ -18,8 +18,7 @@ export const EDITS: Record<string, (pem: string) => string> = {
   "a byte order mark before each block": (pem) => pem.replaceAll("-----BEGIN", "\uFEFF$&"),
   "no final line break": (pem) => pem.trimEnd(),
   indentation: (pem) => pem.replace(/^/gm, " \t\u00A0"),
-  "trailing blanks": (pem) => pem.replaceAll("\n", " \u200B\n"),
-  "the quotes of a mail": (pem) => pem.replace(/^/gm, "> "),
+  "trailing blanks": (pem) => pem.replaceAll("\n", " \t\n"),
   "empty lines": (pem) => pem.replaceAll("\n", "\n\n"),
   CRLF: (pem) => pem.replaceAll("\n", "\r\n"),
 };
@@ -30,14 +29,22 @@ export const ENCODINGS: Record<string, (text: string) => SavedFile> = {
   "UTF-16, big-endian": (text) => utf16(text).swap16(),
   "UTF-16 read as UTF-8": (text) => utf16(text).toString(),
   "CR alone": (text) => text.replaceAll("\n", "\r"),
-  "one line": (text) => text.replaceAll("\n", " "),
-  "no white space": (text) => text.replace(/\s/g, ""),
-  "literal \\n": (text) => text.replaceAll("\n", "\\n"),
-  JSON: (text) => JSON.stringify(text).replaceAll("/", "\\/").replaceAll("+", "\\u002B"),
-  "typographic dashes": (text) => text.replaceAll("-----", "\u2014\u2013"),
   base64,
   "base64 twice": (text) => base64(`${base64(text)}\n`),
 };
+
+/** What pasting does to PEM, and the cause that the refusal must name. */
+export const MANGLED: [string, RegExp, (pem: string) => string][] = [
+  ["one line", /lost its line breaks/, (pem) => pem.replaceAll("\n", " ")],
+  ["no white space", /lost its line breaks/, (pem) => pem.replace(/\s/g, "")],
+  ["literal \\n", /escapes/, (pem) => pem.replaceAll("\n", "\\n")],
+  ["JSON", /escapes/, (pem) => JSON.stringify(pem).replaceAll("/", "\\/").replaceAll("+", "\\u002B")],
+  ["typographic dashes", /typographic/, (pem) => pem.replaceAll("-----", "\u2014\u2013")],
+  ["minus signs", /typographic/, (pem) => pem.replaceAll("-", "\u2212")],
+  ["the quotes of a mail", /quoted mail/, (pem) => pem.replace(/^/gm, "> ")],
+  ["invisible characters", /damaged/, (pem) => pem.replaceAll("\n", "\u200B\n")],
+  ["too few dashes", /damaged/, (pem) => pem.replaceAll("-----", "----")],
+];
 
 export const FORMS: [string, (pem: string) => SavedFile][] = Object.entries({
   ...EDITS,

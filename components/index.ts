@@ -9,7 +9,6 @@ export { readStackConfig, type StackConfigOptions } from "./arguments/stack-conf
 export type * from "./certificates/client-types";
 export { EtcdCluster } from "./cluster/etcd-cluster";
 export type { EtcdHostsClient } from "./hosts/clients";
-export { EtcdHost, type EtcdHostArgs } from "./hosts/etcd-host";
 export { EtcdHosts, type EtcdHostsArgs, type HostCertificate } from "./hosts/etcd-hosts";
 export { hostSans } from "./hosts/host-sans";
 export { EtcdIssuer } from "./issuer/etcd-issuer";

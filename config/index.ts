@@ -9,7 +9,6 @@ export {
   classify,
   diffSpecs,
   droppedHosts,
-  type FieldChange,
   fixedProblems,
   hostChanges,
   isMoved,

@@ -41,7 +41,6 @@ export {
   ownerText,
   PATCH_FIELD_MANAGER,
   PEER_STAGE,
-  RESTART_TOKEN,
   SNAPSHOT_FOR,
   TEMPLATE_HASH,
   TLS_SETTINGS,
@@ -66,7 +65,6 @@ export * from "./hosts";
 export { COMPONENT, clusterLabels, labels, memberSelector } from "./labels";
 export { againstPruning, neverPruned, withoutPruning } from "./not-pruned";
 export { fullName, objectKey, pulumiId } from "./object-names";
-export { SERVER_PATH, TRUST_PATH } from "./place";
 export { POD_MONITOR } from "./pod-monitor";
 export { accountOf, dropsAccount, withResets } from "./resets";
 export { DATABASE, REVISION_BUMP, writeFlags } from "./restore";

@@ -1,6 +1,5 @@
 import type { LastOperation, RestartRecord, TimedStep, Timeline } from "../../components/state/outputs";
 import type { Found } from "./record";
-import { estimate } from "./untimed";
 
 /** A period, in milliseconds since 1970. */
 export interface Span {
@@ -31,8 +30,8 @@ export interface Model extends Span {
   steps: Step[];
   /** Changes of the leader. */
   moves: { at: number; from: string; to: string }[];
-  /** Whether the times are estimates, because the record has no timeline. */
-  estimated: boolean;
+  /** Whether the operation had steps, but the record has no times for them. */
+  untimed: boolean;
 }
 
 /** What the update did while no recorded step was under way. */
@@ -48,7 +47,7 @@ const GAP_MS = 1000;
 
 export function modelOf({ path, operation: last, members }: Found): Model {
   const { __timeline: recorded, operation, durationMs, completedAt } = last;
-  const timeline = recorded ?? estimate(last);
+  const timeline = recorded ?? { steps: [], leaders: [] };
   const to = Date.parse(completedAt);
   const steps = stepsOf(timeline.steps, to);
   const from = Math.min(to - durationMs, ...steps.map((step) => step.from));
@@ -72,7 +71,7 @@ export function modelOf({ path, operation: last, members }: Found): Model {
       from: leaders[index]!.member,
       to: leader.member,
     })),
-    estimated: recorded === undefined && steps.length > 0,
+    untimed: steps.length === 0 && last.steps.length > 0,
   };
 }
 
@@ -114,12 +113,10 @@ function leadersOf({ leaders }: Timeline, { from, to }: Span): (Span & { member:
   });
 }
 
-/** In records from earlier releases, only a step's text names its rolling restart: `pass 1/2: restart etcd-0`. */
 function passesOf(steps: Step[]): Model["passes"] {
   const labels = new Set(steps.flatMap(({ restart }) => (restart ? [restart.pass] : [])));
-  const isEarlier = steps.every(({ pass }) => pass === undefined);
   return [...labels].map((label) => {
-    const own = steps.filter(({ text, pass }) => (isEarlier ? text.startsWith(`${label}: `) : pass === label));
+    const own = steps.filter(({ pass, restart }) => pass === label || restart?.pass === label);
     return { label, from: own[0]!.from, to: own.at(-1)!.to };
   });
 }

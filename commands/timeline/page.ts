@@ -19,9 +19,6 @@ const TITLES: Record<Model["operation"], string> = {
   restore: "A snapshot was restored",
 };
 
-const ESTIMATED =
-  "This operation was recorded by an earlier release, without times. The order of the steps and the duration of restarts are exact, all other times are estimates. Restarts that came before new certificates are missing.";
-
 /** The whole page, with no external resources. */
 export function page(model: Model, writes?: Write[]): string {
   const isEmpty = model.steps.length === 0;
@@ -40,17 +37,21 @@ export function page(model: Model, writes?: Write[]): string {
 <body>
 <h1>${escaped(title)}</h1>
 <p class="when">${day(model.from)}, ${until}${model.path ? ` · ${escaped(model.path)}` : ""}</p>
-<dl>
+${model.untimed ? '<p class="note">No times were recorded for the steps of this operation.</p>' : details(model, writes)}
+</body>
+</html>
+`;
+}
+
+function details(model: Model, writes: Write[] | undefined): string {
+  const isEmpty = model.steps.length === 0;
+  return `<dl>
 ${facts(model, writes)
   .map(([name, value]) => `<div><dt>${escaped(name)}</dt><dd>${escaped(value)}</dd></div>`)
   .join("\n")}
 </dl>
-${model.estimated ? `<p class="note">${ESTIMATED}</p>` : ""}
 ${isEmpty && !writes ? "" : figure(model, writes)}
-${isEmpty ? "<p>No member was restarted, and no other steps were necessary.</p>" : table(model)}
-</body>
-</html>
-`;
+${isEmpty ? "<p>No member was restarted, and no other steps were necessary.</p>" : table(model)}`;
 }
 
 function figure(model: Model, writes: Write[] | undefined): string {
@@ -100,13 +101,12 @@ function legend({ members, steps }: Model, writes: Write[] | undefined): string 
   return `<figcaption>${shown.join("\n")}</figcaption>`;
 }
 
-function table({ steps, from, to, estimated }: Model): string {
+function table({ steps, from, to }: Model): string {
   const percent = (ms: number) => `${((100 * ms) / Math.max(to - from, 1)).toFixed(2)}%`;
   const row = (step: Step) => {
     const place = `left:${percent(step.from - from)};width:${percent(step.to - step.from)}`;
     const bar = `<i class="${step.restart ? "restart" : "other"}" style="${place}"></i>`;
-    const took = estimated && !step.restart ? "" : duration(step.to - step.from);
-    return `<tr><td>${estimated ? "≈ " : ""}${clock(step.from)}</td><td>${took}</td><td class="bar">${bar}</td><td>${escaped(step.text)}</td></tr>`;
+    return `<tr><td>${clock(step.from)}</td><td>${duration(step.to - step.from)}</td><td class="bar">${bar}</td><td>${escaped(step.text)}</td></tr>`;
   };
   return `<table>
 <thead><tr><th>Start</th><th>Took</th><th></th><th>Step</th></tr></thead>

@@ -1,19 +1,16 @@
-import { cpSync, globSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, join } from "node:path";
+import { join } from "node:path";
 import { repository } from "../../e2e/harness/cluster/environment";
 import { installStep, pack } from "../../e2e/harness/program/archive";
 import { readmeBlock } from "../../e2e/harness/program/readme";
 
 jest.setTimeout(600_000);
 
-// Earlier releases brought typescript, ts-node and @types/node. These are their projects after an upgrade, in which npm removes them.
+// The package brings neither typescript, ts-node nor @types/node, and a project need not have them.
 let project: string;
 const run = (...command: string[]) => installStep(command, project, process.env);
 const install = (...names: string[]) => run("npm", "install", "--ignore-scripts", ...names);
-
-const programs = globSync(join(repository, "tests/unit/releases/*/program.ts"));
-const nameOf = (program: string): string => `release-${basename(dirname(program))}.ts`;
 
 beforeAll(async () => {
   project = mkdtempSync(join(tmpdir(), "pulumi-etcd-project-"));
@@ -21,7 +18,7 @@ beforeAll(async () => {
   writeFileSync(join(project, "readme.ts"), readmeBlock("## Quick start", "ts"));
   cpSync(join(repository, "index.ts"), join(project, "index.ts"));
   cpSync(join(__dirname, "compile.js"), join(project, "compile.js"));
-  for (const program of programs) cpSync(program, join(project, nameOf(program)));
+  cpSync(join(repository, "tests/unit/releases/0.7.0/program.ts"), join(project, "released.ts"));
   await install(await pack(project, process.env));
 });
 afterAll(() => rmSync(project, { recursive: true, force: true }));
@@ -33,18 +30,17 @@ test("without TypeScript, Pulumi's own compiles the programs of the README and o
 describe.each(["5.4", "5", "6"])("with TypeScript %s, but neither ts-node nor @types/node", (version) => {
   beforeAll(() => install(`typescript@${version}`));
 
-  test("Pulumi compiles the programs of earlier releases", async () => {
-    expect(programs.length).toBeGreaterThanOrEqual(3);
-    expect(await run("node", "compile.js", ...programs.map(nameOf))).toMatch(new RegExp(`^${version}\\.`));
+  test("Pulumi compiles the released program", async () => {
+    expect(await run("node", "compile.js", "released.ts")).toMatch(new RegExp(`^${version}\\.`));
   });
 });
 
 test("the types of every entry point compile with what the package brings", async () => {
-  const entries = ["", "/cdk8s", "/providers", "/config", "/manifests"];
+  const entries = ["", "/cdk8s", "/providers"];
   writeFileSync(
     join(project, "all.ts"),
     entries.map((entry, index) => `export * as e${index} from "pulumi-etcd${entry}";\n`).join(""),
   );
   const options = ["--noEmit", "--strict", "--target", "es2022", "--module", "node16"];
-  expect(await run("node", "node_modules/typescript/bin/tsc", ...options, "all.ts", ...programs.map(nameOf))).toBe("");
+  expect(await run("node", "node_modules/typescript/bin/tsc", ...options, "all.ts", "released.ts")).toBe("");
 });

@@ -217,8 +217,6 @@ describe("the preview", () => {
       "the last operation (add, 2026-05-01) took 81 s for 2 restarts",
     );
     expect(lastRun({ ...last, restarts: [] })).toBeUndefined();
-    const steps = Array(4).fill({ startedAt: "2026-05-01T09:58:00Z", restart: {} });
-    expect(lastRun({ ...last, restarts: [{}, {}], __timeline: { steps } })).toContain("120 s for 4 restarts");
     expect(lastRun({})).toBeUndefined();
   });
 });

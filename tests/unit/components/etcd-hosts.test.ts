@@ -55,6 +55,13 @@ const certificatesIn = (pem: string) => pem.match(/-----BEGIN CERTIFICATE-----[^
 const resolved = <T>(output: pulumi.Output<T>): Promise<T> => new Promise((resolve) => output.apply(resolve));
 
 describe("the component", () => {
+  test("is the same resource as an EtcdHost in the state", async () => {
+    const host = new EtcdHosts("renamed", { hosts });
+    await resolved(host.endpoints);
+    const aliases = await Promise.all(host.__aliases.map(resolved));
+    expect(aliases).toEqual([expect.stringMatching(/::etcd:index:EtcdHost::renamed$/)]);
+  });
+
   test("creates the certificates if it has its own CA", async () => {
     const host = new EtcdHosts("own", {
       hosts,

@@ -1,9 +1,8 @@
-import { existsSync, globSync, readFileSync } from "node:fs";
+import { existsSync, globSync } from "node:fs";
 import { join } from "node:path";
 import { hostsKeysTable } from "../../../config/generate/keys";
+import { anchor, headingsOf, ROOT, read } from "./pages";
 
-const ROOT = join(__dirname, "../../..");
-const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
 const files = (pattern: string) => globSync(pattern, { cwd: ROOT });
 const found = (text: string, pattern: RegExp) => [...new Set([...text.matchAll(pattern)].map(([, it]) => it!))].sort();
 
@@ -34,12 +33,17 @@ test("the pages name only targets that the Makefile has", () => {
   expect(named.filter((target) => !read("Makefile").includes(`\n${target}:`))).toEqual([]);
 });
 
-test("the pages and headings that messages name exist", () => {
-  const named = [...SOURCES.matchAll(/(docs\/[\w/-]+\.md)(?:(?:(?: says)? \(|, )([A-Z][\w ]+)\))?/g)];
+// The sections of failure codes and of alerts have their own tests.
+test("the pages and headings that messages and stack files name exist", () => {
+  const texts = [SOURCES, ...files("stacks/*.yaml").map(read)].join("\n");
+  const named = [...texts.matchAll(/(docs\/[\w/-]+\.md)(?:#([\w-]+)|(?:(?: says)? \(|, )([A-Z][\w ]+)\))?/g)];
   const missing = named.filter(
-    ([, page, heading]) => !existsSync(join(ROOT, page!)) || (heading && !read(page!).includes(`# ${heading}\n`)),
+    ([, page, fragment, heading]) =>
+      !existsSync(join(ROOT, page!)) ||
+      (fragment && !headingsOf(page!).map(anchor).includes(fragment)) ||
+      (heading && !headingsOf(page!).includes(heading)),
   );
-  expect(named.some(([, , heading]) => heading)).toBe(true);
+  expect(named.some(([, , fragment]) => fragment) && named.some(([, , , heading]) => heading)).toBe(true);
   expect(missing.map(([text]) => text)).toEqual([]);
 });
 

@@ -8,49 +8,29 @@ import { previewProgram } from "./preview";
 
 const imagesIn = (object) => new Set(JSON.stringify(object).match(/quay[^"]+/g));
 
-test.each([
-  ["af32621", "3.6.16"],
-  ["cb9b8f1", "3.7.3"],
-  ["608230b1", "3.7.3"],
-  ["691e4637", "3.7.3"],
-  ["cb029d1b", "3.7.3"],
-  ["0.5.0", "3.7.3"],
-  ["0.6.0", "3.7.5"],
-  ["0.7.0", "3.7.5"],
-])(
-  "the program of %s previews no restart of its etcd %s",
-  async (release, version) => {
-    const scenario = await Scenario.settled(tlsSpec(3, { version }));
-    const { declared, outputs, rollout, warnings } = await previewProgram(
-      () => require(`./${release}/program`),
-      scenario,
-    );
-    // Policies and readers of `preview --json` use these fields.
-    expect(rollout).toMatchObject({
-      plan: [],
-      wholePlan: [],
-      operation: "none",
-      cost: { restarts: 0, passes: 0, pausesWrites: false, mayBeMore: false },
-    });
-    expect(imagesIn(declared["StatefulSet db"])).toEqual(new Set([`quay.io/coreos/etcd:v${version}`]));
-    const hasKnownBugs = warnings.some((warning) => warning.includes(`etcd ${version} has `));
-    expect(hasKnownBugs).toBe(!NEWEST_PATCHES.includes(version));
-    expect(declared["HostRollout machines"]).toMatchObject({
-      spec: { replicas: 1 },
-      defaultVersion: expect.any(String),
-    });
-    expect(outputs.names).toContain("controller-0");
-  },
-  120_000,
-);
-
-test("the program of 0.4.0, which has `defaults: 1`, is told what to write", async () => {
-  const program = () => {
-    expect(() => require("./0.4.0/program")).toThrow(/defaults = 1.*Remove the key.*autoCompaction.retention: 0/s);
-    return { isRefused: true };
-  };
-  expect((await previewProgram(program, new Scenario(tlsSpec()))).outputs).toEqual({ isRefused: true });
-});
+test("the program of 0.7.0 previews no restart", async () => {
+  const version = "3.7.5";
+  const scenario = await Scenario.settled(tlsSpec(3, { version }));
+  const { declared, outputs, rollout, warnings } = await previewProgram(() => require("./0.7.0/program"), scenario);
+  // Policies and readers of `preview --json` use these fields.
+  expect(rollout).toMatchObject({
+    plan: [],
+    wholePlan: [],
+    operation: "none",
+    cost: { restarts: 0, passes: 0, pausesWrites: false, mayBeMore: false },
+  });
+  expect(imagesIn(declared["StatefulSet db"])).toEqual(new Set([`quay.io/coreos/etcd:v${version}`]));
+  const hasKnownBugs = warnings.some((warning) => warning.includes(`etcd ${version} has `));
+  expect(hasKnownBugs).toBe(!NEWEST_PATCHES.includes(version));
+  expect(Object.keys(declared)).toEqual(
+    expect.arrayContaining(["CronJob orders", "Secret orders-etcd", "StatefulSet sessions", "HostRollout adopted"]),
+  );
+  expect(declared["HostRollout machines"]).toMatchObject({
+    spec: { replicas: 1 },
+    defaultVersion: expect.any(String),
+  });
+  expect(outputs.names).toContain("controller-0");
+}, 120_000);
 
 test.each([
   ["no version", "3.6.16", {}, 0],

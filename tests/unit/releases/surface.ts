@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import ts from "typescript";
@@ -45,7 +45,6 @@ function declarations(root: string, { exports }: Manifest): Names {
   const entries = Object.entries(exports).flatMap(([path, { types }]) =>
     types ? [[path, join(root, types)] as const] : [],
   );
-  const cost = ["engine", "rollout"].map((folder) => join(root, "dist", folder, "plan/cost.d.ts")).filter(existsSync);
   const options = { module: ts.ModuleKind.Node16, types: [], noResolve: true, lib: ["lib.es5.d.ts"] };
   // Without other packages: their types take long to read, and their fields are not ours.
   const program = ts.createProgram(ts.sys.readDirectory(join(root, "dist"), [".d.ts"]), options);
@@ -58,7 +57,8 @@ function declarations(root: string, { exports }: Manifest): Names {
       .getProperties()
       .filter(isPublic)
       .map(({ name }) => name);
-  const types = [...exported(join(root, exports["."]!.types!)), ...cost.flatMap(exported)];
+  const cost = exported(join(root, "dist/engine/plan/cost.d.ts")).filter(({ name }) => name === "Cost");
+  const types = [...exported(join(root, exports["."]!.types!)), ...cost];
   return Object.fromEntries([
     ...entries.map(([path, file]) => [join("pulumi-etcd", path), exported(file).map(({ name }) => name)]),
     ...types.map((symbol) => [symbol.name, fields(symbol)] as const).filter(([, names]) => names.length > 0),

@@ -16,7 +16,7 @@ export function recorded(): Outputs {
   return JSON.parse(readFileSync(REISSUE, "utf8"));
 }
 
-/** The same operation as an earlier release recorded it. */
+/** The same operation without its timeline, as old states have it. */
 export function untimed(): Outputs {
   const { lastOperation, members } = recorded();
   const { __timeline: _, ...others } = lastOperation;

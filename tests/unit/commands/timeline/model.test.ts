@@ -1,7 +1,7 @@
 import { type Model, modelOf } from "../../../../commands/timeline/model";
 import type { LastOperation } from "../../../../components/state/outputs";
 import { recordedStates } from "../../components/recorded-state";
-import { type Outputs, recorded, untimed } from "./fixtures";
+import { type Outputs, recorded } from "./fixtures";
 
 const model = ({ lastOperation, members }: Outputs): Model =>
   modelOf({ path: "", operation: lastOperation, members: members.map(({ name }) => name) });
@@ -86,27 +86,12 @@ describe("times without a recorded step have a name:", () => {
   });
 });
 
-describe("an operation of an earlier release", () => {
-  const shown = model(untimed());
-  const { steps, restarts } = untimed().lastOperation;
-
-  test("has estimated times, in the recorded order", () => {
-    expect(shown.estimated).toBe(true);
-    expect(shown.steps.map(({ text }) => text)).toEqual(steps);
-    for (const [one, next] of pairs(shown.steps)) expect(next.from).toBeGreaterThanOrEqual(one.to - 1);
-    expect(shown.steps.at(-1)!.to).toBeLessThanOrEqual(shown.to + 1);
-  });
-
-  test("has the recorded restarts and leaders", () => {
-    const durations = shown.steps.flatMap(({ from, to, restart }) => (restart ? [Math.round(to - from)] : []));
-    expect(durations).toEqual(restarts.map(({ durationMs }) => durationMs));
-    expect(shown.moves.map(({ from, to }) => [from, to])).toEqual(
-      steps.flatMap((step) => {
-        const [, from, to] = /move leadership from (\S+) to (\S+)/.exec(step) ?? [];
-        return from ? [[from, to]] : [];
-      }),
-    );
-  });
+test("steps without the label of their rolling restart still open", () => {
+  const outputs = recorded();
+  for (const step of outputs.lastOperation.__timeline!.steps) delete step.pass;
+  const { passes, steps } = model(outputs);
+  expect(passes.map(({ label }) => label)).toEqual(["widen", "settle"]);
+  expect(passes[0]!.from).toBe(steps.find(({ restart }) => restart)!.from);
 });
 
 // The states in folders were recorded after later operations, or with other outputs.
@@ -118,7 +103,7 @@ test.each(CREATED)("%s: the creation of a recorded stack has no restarts", (_, {
     members: { name: string }[];
   };
   const shown = model(outputs);
-  expect(shown).toMatchObject({ operation: "create", estimated: false, steps: [], passes: [], moves: [] });
+  expect(shown).toMatchObject({ operation: "create", untimed: false, steps: [], passes: [], moves: [] });
   expect(shown.members.map(({ name }) => name)).toEqual(outputs.members.map(({ name }) => name));
   expect(shown.to - shown.from).toBe(outputs.lastOperation.durationMs);
 });

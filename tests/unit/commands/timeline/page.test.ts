@@ -19,10 +19,11 @@ test("names and steps are escaped", () => {
   expect(html).toContain("restart &lt;script&gt;&quot;x&quot; &amp; &#39;y&#39;&lt;/script&gt;-1");
 });
 
-test("estimated times are called so", () => {
-  expect(draw(untimed())).toContain("all other times are estimates");
-  expect(draw(untimed())).toMatch(/<td>≈ [\d:]+<\/td><td><\/td>.*widen: set the member template to tls/);
-  expect(draw(recorded())).not.toContain("estimates");
+test("an operation without times says so, and does not claim that nothing happened", () => {
+  const html = draw(untimed());
+  expect(html).toMatch(/Certificates were reissued.*No times were recorded/s);
+  expect(html).not.toMatch(/No member was restarted|<dt>Restarts/);
+  expect(draw(recorded())).not.toContain("No times");
 });
 
 test("an operation without restarts says so", () => {

@@ -120,7 +120,8 @@ export class Connections {
       for (const socket of Object.values(agent.freeSockets).flat()) socket?.destroy();
     });
     outgoing.end(body);
-    const [incoming] = (await once(outgoing, "response")) as [IncomingMessage];
+    // A request ignores its own signal until a proxy has opened the tunnel.
+    const [incoming] = (await once(outgoing, "response", { signal: options.signal })) as [IncomingMessage];
     if (untilData && incoming.statusCode === 200) {
       for await (const _ of incoming) break;
       return { status: 200, headers: incoming.headers, text: "" };

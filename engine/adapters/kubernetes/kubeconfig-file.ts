@@ -28,8 +28,6 @@ export interface KubeUser {
   "client-key-data"?: string;
   token?: string;
   tokenFile?: string;
-  /** kubectl does not support this field, but older releases of this package did. */
-  "token-file"?: string;
   username?: string;
   password?: string;
   as?: string;
@@ -48,29 +46,21 @@ export interface KubeconfigFile {
 }
 
 export function readKubeconfig(path: string): KubeconfigFile {
-  return withPathsIn(
-    dirname(path),
-    parseKubeconfig(path, () => textOf(readFileSync(path))),
-  );
+  const read = (): string => new TextDecoder("utf-8", { fatal: true }).decode(readFileSync(path));
+  return withPathsIn(dirname(path), parseKubeconfig(path, read));
 }
 
-/** PowerShell's `>` writes UTF-16. */
-function textOf(bytes: Buffer): string {
-  const encodings: Record<string, string> = { fffe: "utf-16le", feff: "utf-16be" };
-  return new TextDecoder(encodings[bytes.toString("hex", 0, 2)]).decode(bytes);
-}
+const NOT_UTF8 = "it is not UTF-8 (Windows PowerShell's `>` writes UTF-16), so save it as UTF-8";
 
 export function parseKubeconfig(origin: string, read: () => string): KubeconfigFile {
   let file: KubeconfigFile;
   try {
     file = parse(read(), { uniqueKeys: false, merge: true, logLevel: "error" }) ?? {};
   } catch (error) {
+    const { code = "invalid YAML" } = error as { code?: string };
     // The message of a YAML error quotes the lines around the mistake, which may contain a token or a key.
-    const why =
-      error instanceof YAMLParseError
-        ? `invalid YAML at line ${error.linePos?.[0].line}`
-        : ((error as { code?: string }).code ?? "invalid YAML");
-    throw invalid(`${origin} cannot be read: ${why}`);
+    const why = error instanceof YAMLParseError ? `invalid YAML at line ${error.linePos?.[0].line}` : code;
+    throw invalid(`${origin} cannot be read: ${code === "ERR_ENCODING_INVALID_ENCODED_DATA" ? NOT_UTF8 : why}`);
   }
   const isList = (list: unknown): boolean => Array.isArray(list) && list.every(Boolean);
   if (

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
-import { getCACertificates } from "node:tls";
+import { isIP } from "node:net";
+import { checkServerIdentity, getCACertificates } from "node:tls";
 import type { User } from "@kubernetes/client-node";
 import type { Authenticator } from "@kubernetes/client-node/dist/auth.js";
 import { KubeError } from "./error";
 import { type ExecPlugin, invalid, type KubeCluster, type KubeUser } from "./kubeconfig-file";
 import { LOGIN_MINUTES, promptingPlugin } from "./login-plugin";
-import { checkIdentity, expectedName } from "./server-identity";
 
 export interface TlsSettings {
   ca?: string | undefined;
@@ -14,7 +14,7 @@ export interface TlsSettings {
   key?: string | undefined;
   servername?: string | undefined;
   rejectUnauthorized?: false;
-  checkServerIdentity?: typeof checkIdentity;
+  checkServerIdentity?: typeof checkServerIdentity;
 }
 
 export type Headers = Record<string, string | string[]>;
@@ -59,7 +59,6 @@ export class Login {
       allowPartialTrustChain: true,
       cert: pem("client-certificate", user["client-certificate-data"], user["client-certificate"]),
       key: pem("client-key", user["client-key-data"], user["client-key"]),
-      ...(cluster.server.includes("://[") && { checkServerIdentity: checkIdentity }),
       ...expectedName(cluster["tls-server-name"]),
       ...(cluster["insecure-skip-tls-verify"] === true && { rejectUnauthorized: false }),
       headers: { ...impersonation(user), ...(authorization && { Authorization: authorization }) },
@@ -83,6 +82,13 @@ export class Login {
     });
     return credentials;
   }
+}
+
+/** The options for `tls-server-name`. As in Go, an IP address is verified, but not sent: Node refuses that. */
+function expectedName(name: string | undefined): TlsSettings {
+  if (!name) return {};
+  if (!isIP(name)) return { servername: name };
+  return { servername: "", checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate) };
 }
 
 /** The credential plugins for the auth providers that Kubernetes 1.26 removed. */
@@ -141,8 +147,7 @@ function authorizationOf(user: KubeUser): string | undefined {
 }
 
 /** As in client-go, the token file takes precedence over `token` as long as it is readable. */
-function tokenOf({ token, tokenFile, "token-file": previous }: KubeUser): string | undefined {
-  const path = tokenFile || previous;
+function tokenOf({ token, tokenFile: path }: KubeUser): string | undefined {
   if (!path) return token;
   try {
     const read = readFileSync(path, "utf8").trim();

@@ -145,7 +145,12 @@ describe("what kubectl accepts in a kubeconfig", () => {
     expect(readFileSync(join(folder, "runs"), "utf8")).toBe("xx");
   });
 
-  test("impersonation", async () => {
+  test("impersonation, with a header for each group", async () => {
+    let groups = [];
+    answer = ({ rawHeaders }, response) => {
+      groups = rawHeaders.filter((_, index) => rawHeaders[index - 1] === "impersonate-group");
+      response.end("{}");
+    };
     await client({
       as: "ci",
       "as-uid": "7",
@@ -155,15 +160,21 @@ describe("what kubectl accepts in a kubeconfig", () => {
     expect(requests[0]).toMatchObject({
       "impersonate-user": "ci",
       "impersonate-uid": "7",
-      "impersonate-group": "a, b",
       "impersonate-extra-example.org%2fscope": "x",
     });
+    expect(groups).toEqual(["a", "b"]);
   });
 
-  test.each(["utf8", "utf16le"])("a file in %s with a byte order mark", async (encoding) => {
-    await client({ token: "t" }, {}, (text) => Buffer.from(`\ufeff${text}\r\n`, encoding)).request(GET);
+  test("a file in UTF-8 with a byte order mark", async () => {
+    await client({ token: "t" }, {}, (text) => `\ufeff${text}\r\n`).request(GET);
     expect(tokens()).toEqual(["Bearer t"]);
   });
+});
+
+test("a kubeconfig in UTF-16 is refused with the cause", () => {
+  expect(() => client({}, {}, (text) => Buffer.from(`\ufeff${text}`, "utf16le"))).toThrow(
+    /config cannot be read: it is not UTF-8 .*UTF-16.*save it as UTF-8/,
+  );
 });
 
 test("a watch ends at its first bytes, and leaves the connection to the next request", async () => {

@@ -1,6 +1,7 @@
+import { once } from "node:events";
 import { createServer as createProxy, type Server } from "node:http";
 import { createServer } from "node:https";
-import { type AddressInfo, connect } from "node:net";
+import { type AddressInfo, connect, createServer as createListener, type Socket } from "node:net";
 import { loadKubeConfig } from "../../../../engine/adapters";
 import { ApiClient } from "../../../../engine/adapters/kubernetes/api-client";
 import { proxyFor } from "../../../../engine/adapters/kubernetes/proxy";
@@ -80,7 +81,7 @@ describe("an API server behind a proxy", () => {
     authority.remove();
   });
 
-  test("is reached through the proxy of the environment", async () => {
+  function clientBehind(HTTPS_PROXY: string, options = {}): ApiClient {
     const ca = Buffer.from(authority.ca).toString("base64");
     const kubeconfig = JSON.stringify({
       "current-context": "c",
@@ -88,9 +89,26 @@ describe("an API server behind a proxy", () => {
       clusters: [{ name: "k", cluster: { server: API, "certificate-authority-data": ca } }],
       users: [{ name: "u", user: { token: "t" } }],
     });
-    const HTTPS_PROXY = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
-    const client = new ApiClient(loadKubeConfig({ kubeconfig }, { HTTPS_PROXY }));
-    await client.request({ method: "GET", path: "/", verb: "get", object: "it", once: true });
+    return new ApiClient(loadKubeConfig({ kubeconfig }, { HTTPS_PROXY }), options);
+  }
+
+  const GET = { method: "GET", path: "/", verb: "get", object: "it", once: true } as const;
+
+  test("is reached through the proxy of the environment", async () => {
+    await clientBehind(`http://127.0.0.1:${(proxy.address() as AddressInfo).port}`).request(GET);
     expect(asked).toEqual(["api.example.org:6443"]);
+  });
+
+  test.each(["http", "socks5"])("times out if the %s proxy never answers", async (scheme) => {
+    const sockets: Socket[] = [];
+    const silent = createListener((socket) => sockets.push(socket));
+    await once(silent.listen(0, "127.0.0.1"), "listening");
+    const client = clientBehind(`${scheme}://127.0.0.1:${(silent.address() as AddressInfo).port}`, { timeoutMs: 1000 });
+    try {
+      await expect(client.request(GET)).rejects.toThrow("no answer within 1000 ms");
+    } finally {
+      for (const socket of sockets) socket.destroy();
+      silent.close();
+    }
   });
 });

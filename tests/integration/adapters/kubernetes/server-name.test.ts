@@ -4,7 +4,7 @@ import { Login } from "../../../../engine/adapters/kubernetes/login";
 import { TestAuthority } from "../etcd/tls-material";
 
 const authority = new TestAuthority("kubernetes");
-const { certificate, key } = authority.issue("api", ["IP:10.96.0.1", "DNS:kubernetes"]);
+const { certificate, key } = authority.issue("api", ["IP:10.96.0.1", "IP:fd00::1", "DNS:kubernetes"]);
 const server = createServer({ cert: certificate, key }, (socket) => socket.end());
 
 beforeAll(() => once(server.listen(0, "127.0.0.1"), "listening"));
@@ -16,6 +16,8 @@ afterAll(() => {
 test.each([
   ["kubernetes", "accepted"],
   ["10.96.0.1", "accepted"],
+  ["fd00:0::0001", "accepted"],
+  ["fd00::2", "ERR_TLS_CERT_ALTNAME_INVALID"],
   ["other", "ERR_TLS_CERT_ALTNAME_INVALID"],
   ["10.96.0.2", "ERR_TLS_CERT_ALTNAME_INVALID"],
 ])("with the tls-server-name %s, the handshake through a tunnel is %s", async (name, result) => {

@@ -1,6 +1,7 @@
-import { currentRelease, hasPassed, isCurrent, type Result, runsOf } from "./results.ts";
+import { UserError } from "../errors.ts";
+import { hasPassed, isCurrent, PUBLISHED, type Result, runsOf } from "./results.ts";
 
-/** The runs of one file for one release, oldest first. */
+/** The last run of one file, after its failed runs for the same release. */
 type Attempts = Result[];
 
 /** The contents of release.md and release.jsonl. */
@@ -16,8 +17,7 @@ const escaped = (text: string): string => text.replace(/[\\`*_|<[]/g, "\\$&");
 function outcomeOf(repository: string, attempts: Attempts): string {
   const last = attempts.at(-1)!;
   if (!hasPassed(last)) return "**failed**";
-  const failures = attempts.filter((each) => !hasPassed(each)).length;
-  const run = failures === 0 ? "passed" : `**passed after ${failures} failed ${failures === 1 ? "run" : "runs"}**`;
+  const run = attempts.length === 1 ? "passed" : "**passed on a rerun**";
   return isCurrent(repository, last) ? run : `${run} (outdated)`;
 }
 
@@ -36,44 +36,50 @@ function suiteRow(repository: string, name: string, files: Attempts[], count: nu
   return tableRow([name, result, total("passed"), Math.ceil(total("seconds") / 60), ...when]);
 }
 
-function failureTable(runs: Result[]): string {
-  const rows = runs
-    .filter((run) => !hasPassed(run))
-    .map(({ suite, file, commit, endedAt, failed, error = "not recorded", diagnosis }) =>
-      tableRow([file ?? suite, commit, endedAt.slice(0, 10), failed, escaped(error), escaped(diagnosis || "none yet")]),
+function rerunLine(attempts: Attempts): string {
+  const failures = attempts.slice(0, -1);
+  const causes = new Set(failures.map((run) => diagnosisOf(run) || "the cause is unknown"));
+  const { suite, file } = attempts[0]!;
+  const times = failures.length === 1 ? "once" : `${failures.length} times`;
+  return `- ${file ? `\`${file}\`` : `The \`${suite}\` suite`} failed ${times}: ${escaped([...causes].join("; "))}.`;
+}
+
+const LONGEST_DIAGNOSIS = 300;
+
+function diagnosisOf({ suite, file, diagnosis = "" }: Result): string {
+  if (diagnosis.length > LONGEST_DIAGNOSIS || /[.!?]\s/.test(diagnosis))
+    throw new UserError(
+      `${PUBLISHED}: the diagnosis of ${file ?? suite} must be one sentence of at most ${LONGEST_DIAGNOSIS} characters. Put the rest into the commit message`,
     );
-  const head = [
-    "| file or suite | commit | date | failed tests | error | diagnosis |",
-    "| --- | --- | --- | ---: | --- | --- |",
-  ];
-  return rows.length > 0 ? [...head, ...rows].join("\n") : "There were none.";
+  return diagnosis.replace(/\.$/, "");
 }
 
-/** A failed run gets an empty diagnosis, so that the place to write it is obvious. */
+/** A failed run has its error until somebody fills in the empty diagnosis. */
 function lineOf({ error, diagnosis = "", ...run }: Result): string {
-  return `${JSON.stringify(hasPassed(run) ? run : { ...run, error, diagnosis })}\n`;
+  return `${JSON.stringify(hasPassed(run) ? run : { ...run, ...(!diagnosis && { error }), diagnosis })}\n`;
 }
 
-/**
- * Keeps every run of the current release, also of a file that is gone. A file that has not run for this release yet keeps
- * the runs of its last one.
- */
+/** A failure outlasts a change of the product, which may have nothing to do with it. */
+function attemptsOf(runs: Result[]): Attempts {
+  const last = runs.at(-1)!;
+  return runs.filter((run) => run === last || (run.release === last.release && !hasPassed(run)));
+}
+
 export function reportOf(repository: string, suites: Record<string, { files?: string[] }>, all: Result[]): Report {
-  const release = currentRelease(repository);
   const rows = Object.entries(suites).map(([name, { files }]) => ({
     name,
     count: files?.length ?? 1,
-    files: runsOf(all, name, files).map((runs) => runs.filter((run) => run.release === runs.at(-1)!.release)),
+    files: runsOf(all, name, files).map(attemptsOf),
   }));
   const shown = rows.flatMap(({ files }) => files);
-  const kept = all.filter((run) => run.release === release || shown.some((runs) => runs.includes(run)));
+  const reruns = shown.filter((runs) => runs.length > 1 && hasPassed(runs.at(-1)!)).map(rerunLine);
   const hours = shown.reduce((sum, runs) => sum + runs.at(-1)!.seconds, 0) / 3600;
   const page = `# Results of the release suite
 
 \`make test-release\` runs [every suite](../reference/support.md#test-coverage), with its
 [stand-ins](../reference/support.md#stand-ins), and \`make release-report\` writes this page. A result is outdated once the product, the test
 or a part of the harness that it uses has changed. The minutes are the sum over the last run of each file, although several files run at once. For the simulation,
-they include waiting for the CPU. [The data](release.jsonl) has a line for each run.
+they include waiting for the CPU. [The data](release.jsonl) has the result of each file.
 
 | suite | result | passed tests | minutes | commit | date |
 | --- | --- | ---: | ---: | --- | --- |
@@ -81,12 +87,9 @@ ${rows.map(({ name, files, count }) => suiteRow(repository, name, files, count))
 
 Together, these runs took ${hours.toFixed(1)} hours.
 
-## Failed runs
+## Passed only on a rerun
 
-These are all failed runs since the first run for ${release}, even if the product or the test was changed afterwards. The error is what the
-run reported, and the diagnosis was added later.
-
-${failureTable(kept)}
+${reruns.join("\n") || "No test needed one."}
 `;
-  return { page, data: kept.map(lineOf).join("") };
+  return { page, data: shown.flat().map(lineOf).join("") };
 }

@@ -11,8 +11,8 @@ export interface Result {
   suite: string;
   file?: string;
   commit: string;
-  /** The version in package.json. Unknown only for an old line whose commit is gone. */
-  release?: string | undefined;
+  /** The version in package.json. */
+  release: string;
   endedAt: string;
   seconds: number;
   passed: number;
@@ -20,7 +20,7 @@ export interface Result {
   failed: number;
   /** The first failure as the run reported it, in one line. */
   error?: string | undefined;
-  /** The cause, which a person adds to the published line. */
+  /** The cause in one sentence, which a person adds to the published line. */
   diagnosis?: string | undefined;
 }
 
@@ -78,40 +78,25 @@ export function currentRelease(repository: string): string {
   return (JSON.parse(readFileSync(join(repository, "package.json"), "utf8")) as { version: string }).version;
 }
 
-/** Every run, oldest first, from this machine and from the report. The report adds only its diagnosis to a run in both. */
+/** The runs of the report, and those of this machine since, oldest first. So a run that was taken out of the report stays out. */
 export function allRuns(repository: string, journal = JOURNAL): Result[] {
-  const runs = new Map<string, Result>();
-  for (const run of [journal, join(repository, PUBLISHED)].flatMap(readRuns)) {
-    const key = JSON.stringify([run.suite, run.file, run.commit, run.endedAt, run.failed]);
-    const known = runs.get(key);
-    runs.set(key, { ...run, error: known?.error ?? run.error, release: known?.release ?? run.release });
-  }
-  return [...runs.values()]
-    .map((run) => ({ ...run, release: run.release ?? releaseAt(repository, run.commit) }))
-    .sort((a, b) => a.endedAt.localeCompare(b.endedAt));
+  const published = readRuns(join(repository, PUBLISHED));
+  const isNew = ({ suite, file, endedAt }: Result): boolean =>
+    !published.some((each) => each.suite === suite && each.file === file && each.endedAt >= endedAt);
+  return [...published, ...readRuns(journal).filter(isNew)].sort((a, b) => a.endedAt.localeCompare(b.endedAt));
 }
 
 function readRuns(path: string): Result[] {
   const lines = existsSync(path) ? readFileSync(path, "utf8").split("\n") : [];
   return lines.filter(Boolean).flatMap((line) => {
     try {
-      // Old lines call the error `reason`.
-      const { reason, ...run } = JSON.parse(line) as Result & { reason?: string };
-      return { ...run, error: run.error ?? reason };
+      return JSON.parse(line) as Result;
     } catch {
       // An interrupted run may have written half a line. People edit the report, which must not lose a run to a typo.
       if (path.endsWith(PUBLISHED)) throw new UserError(`${PUBLISHED} has a line that is not JSON: ${line}`);
       return [];
     }
   });
-}
-
-function releaseAt(repository: string, commit: string): string | undefined {
-  const { status, stdout } = spawnSync("git", ["show", `${commit}:package.json`], {
-    cwd: repository,
-    encoding: "utf8",
-  });
-  return status === 0 ? (JSON.parse(stdout) as { version: string }).version : undefined;
 }
 
 /** The runs of each file that has any. */

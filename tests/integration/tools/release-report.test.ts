@@ -56,22 +56,36 @@ function editPublished(from: string, to: string): void {
   writeFileSync(published, data.replace(from, to));
 }
 
-/** The error and the diagnosis of each failed run. */
-const failuresIn = (page: string): string[][] =>
-  [...page.matchAll(/^\| tests\/.* \| (.*) \| (.*) \|$/gm)].map(([, error, diagnosis]) => [error!, diagnosis!]);
+const rerunsIn = (page: string): string[] => page.match(/^- .*/gm) ?? [];
+const publishedRuns = () => allRuns(cwd, join(cwd, "no-journal"));
 
-test("a failure outlasts changes of the product, fresh checkouts, and its file", () => {
-  run(A, "first");
-  run(B, "second");
-  publish();
+test("only the last of the runs that passed is kept", () => {
+  run(A);
+  run(B);
+  commit("1.0.0");
+  run(A);
+  const page = publish();
+  expect(page).toContain("| main | 1 of 2 files passed, 1 of 2 files passed (outdated) |");
+  expect(rerunsIn(page)).toEqual([]);
+  expect(publishedRuns().map(({ file, commit }) => [file, commit === head])).toEqual([
+    [B, false],
+    [A, true],
+  ]);
+});
+
+test("a rerun gets one sentence without the error, and outlasts changes of the product and fresh checkouts", () => {
+  run(A, "first error");
+  run(A, "second error");
+  expect(publish([A])).toContain("| main | **failed** |");
   rmSync(journal);
   commit("1.0.0");
   run(A);
   publish([A]);
   rmSync(journal);
   const page = publish([A]);
-  expect(failuresIn(page).map(([error]) => error)).toEqual(["first", "second"]);
-  expect(page).toContain("| main | **passed after 1 failed run** |");
+  expect(rerunsIn(page)).toEqual([`- \`${A}\` failed 2 times: the cause is unknown.`]);
+  expect(page).toContain("| main | **passed on a rerun** |");
+  expect(page).not.toContain("error");
 });
 
 test("the failures of the previous release go once the file has run for the new one", () => {
@@ -80,25 +94,39 @@ test("the failures of the previous release go once the file has run for the new 
   publish();
   commit("1.1.0");
   run(A);
-  const page = publish();
-  expect(failuresIn(page).map(([error]) => error)).toEqual(["has not run again"]);
-  expect(page).toContain("| main | 1 of 2 files passed, 1 of 2 files **failed** |");
+  expect(publish()).toContain("| main | 1 of 2 files passed, 1 of 2 files **failed** |");
+  expect(publishedRuns().map(({ error }) => error)).toEqual(["has not run again", undefined]);
 });
 
-test("a diagnosis stands beside the error, with and without the journal", () => {
-  run(A, "lost a lease");
-  expect(failuresIn(publish())).toEqual([["lost a lease", "none yet"]]);
-  editPublished('"diagnosis":""', '"diagnosis":"the CPU was busy"');
-  expect(failuresIn(publish())).toEqual([["lost a lease", "the CPU was busy"]]);
-  rmSync(journal);
-  expect(failuresIn(publish())).toEqual([["lost a lease", "the CPU was busy"]]);
+describe("after a rerun", () => {
+  beforeEach(() => {
+    run(A, "lost a lease");
+    run(A);
+    publish();
+  });
+
+  test("a diagnosis replaces the error", () => {
+    editPublished('"diagnosis":""', '"diagnosis":"the CPU was busy."');
+    expect(rerunsIn(publish())).toEqual([`- \`${A}\` failed once: the CPU was busy.`]);
+    expect(readFileSync(published, "utf8")).not.toContain("lost a lease");
+  });
+
+  test.each(["It failed. Then it passed", "long ".repeat(61)])("a longer diagnosis is refused", (diagnosis) => {
+    editPublished('"diagnosis":""', `"diagnosis":"${diagnosis}"`);
+    expect(publish).toThrow(`the diagnosis of ${A} must be one sentence`);
+  });
+
+  test("the journal does not bring back a failure whose line was deleted", () => {
+    editPublished(readFileSync(published, "utf8").split("\n")[0]!, "");
+    expect(rerunsIn(publish())).toEqual([]);
+  });
 });
 
-test("the journal restores an error that was overwritten", () => {
+test("a failure without a later run comes back if its line is deleted", () => {
   run(A, "lost a lease");
-  publish();
-  editPublished("lost a lease", "the CPU was busy");
-  expect(failuresIn(publish())).toEqual([["lost a lease", "none yet"]]);
+  publish([A]);
+  writeFileSync(published, "");
+  expect(publish([A])).toContain("| main | **failed** |");
 });
 
 test("a typo in the published data drops no run", () => {
@@ -108,14 +136,6 @@ test("a typo in the published data drops no run", () => {
   expect(publish).toThrow("has a line that is not JSON");
 });
 
-test("an old line has its error in `reason`, and belongs to the release of its commit", () => {
-  const line = { suite: "main", file: A, commit: head, seconds: 1, passed: 0, failed: 1, reason: "old" };
-  writeFileSync(published, JSON.stringify({ ...line, endedAt: "2029-01-01T00:00:00.000Z" }));
-  commit("1.0.0");
-  run(A);
-  expect(failuresIn(publish())).toEqual([["old", "none yet"]]);
-});
-
 test("a long error keeps its start, its end and the place where it was thrown", () => {
   run(A, `the test: ${"output\n".repeat(500)}the cause\n    at here (a.ts:1)\n    at caller (b.ts:2)`);
   const [{ error }] = allRuns(cwd, journal);
@@ -123,8 +143,8 @@ test("a long error keeps its start, its end and the place where it was thrown", 
   expect(error!.length).toBeLessThan(1000);
 });
 
-test("every failed run in this repository's report has its error", () => {
+test("every failed run in this repository's report has its error or its diagnosis", () => {
   const runs = allRuns(join(__dirname, "../../.."), journal);
   expect(runs.length).toBeGreaterThan(0);
-  expect(runs.filter((each) => !hasPassed(each) && each.failed > 0 && !each.error)).toEqual([]);
+  expect(runs.filter((each) => !hasPassed(each) && each.failed > 0 && !each.error && !each.diagnosis)).toEqual([]);
 });

@@ -3,6 +3,7 @@ import { type Cluster, isOnKubernetes, type Journal, type Observation } from "..
 import type { PlanStep } from "../plan";
 import type { HostsPorts, KubePorts, Ports } from "../ports";
 import type { RequestKind, Review } from "../requests";
+import type { Trust } from "../x509";
 import type { State, UpdateRequest } from "./state";
 
 /** One thing that an update does. A preview plans it, `pulumi up` runs it, and both have the same steps. */
@@ -40,15 +41,6 @@ export interface Operation<Work = unknown, P extends Ports = Ports> extends Acti
   due(update: Update<P>): Promise<Work | undefined>;
   /** Whether `backup.before` takes a snapshot first. */
   risksData?: true;
-}
-
-/** Refuses an update, or adds notes and warnings to its preview, which Pulumi also runs right before each update. */
-export type Check<In = void> = (planning: Planning, input: In) => Promise<Part>;
-
-/** A check that runs only on Kubernetes. */
-export function kubeCheck<In = void>(check: (planning: Planning<KubePorts>, input: In) => Promise<Part>): Check<In> {
-  return async (planning, input) =>
-    isOnKubernetes(planning.cluster) ? check(planning as Planning<KubePorts>, input) : {};
 }
 
 /** These types require the flag, so that such an action never runs on the other platform. */
@@ -113,9 +105,18 @@ export interface Update<P extends Ports = Ports> {
   do<Out>(action: Action<void, Out>): Promise<Out>;
   do<In, Out>(action: Action<In, Out>, input: In): Promise<Out>;
   did(action: AnyAction): boolean;
-  /** Checks run only in a preview, and only once each. */
-  check<In = void>(check: Check<In>, input?: In): Promise<void>;
+  /** Runs the checks of engine/update/checks/table.ts for this moment. An update leaves that to the preview before it. */
+  check(moment: PlanMoment, finalCas?: Trust): Promise<void>;
 }
+
+type PlanMoment =
+  | "CAs known"
+  | "before trusting CAs"
+  | "before second half"
+  | "second half begins"
+  | "before restarts"
+  | "second half planned"
+  | "new cluster planned";
 
 export type AnyAction = Pick<Action<never, unknown>, "run">;
 

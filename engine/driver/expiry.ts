@@ -1,20 +1,8 @@
 import type { EtcdSpec } from "../../config";
-import {
-  dueSentence,
-  holdsUntil,
-  keptTerms,
-  type LeafTerm,
-  nearOutages,
-  previousCertificateNotes,
-  readableLifetimes,
-  trustExpiryNote,
-  unrenewedNote,
-  WARN_MS,
-  withCopies,
-} from "../checks";
+import { dueSentence, holdsUntil, keptTerms, type LeafTerm, readableLifetimes, WARN_MS, withCopies } from "../checks";
 import { type Cluster, isOnHosts, isOnKubernetes } from "../cluster";
 import { handedLifetimes } from "../hosts";
-import { type DriverFacts, type Notice, noticesOf } from "./notice";
+import type { DriverFacts } from "./notice";
 import { type ComingRenewals, keptBundle } from "./renewals";
 
 /** When the trust expires, and when that was determined, in milliseconds since 1970. */
@@ -39,18 +27,6 @@ export async function lifetimesAfter(
   return renewals && (await keptBundle(cluster, renewals))
     ? keptTerms(await readLifetimes(cluster, facts), renewals)
     : [];
-}
-
-/** The outages that are near, or else how long members keep trusting each other without an update. */
-export function expiryNotices(spec: EtcdSpec, terms: LeafTerm[], now: number, isIssuerDown: boolean): Notice[] {
-  const outages = nearOutages(spec, terms, now);
-  if (outages.length > 0) return noticesOf("outage", outages);
-  const unrenewed = isIssuerDown && unrenewedNote(terms);
-  const note = unrenewed ? { text: unrenewed, urgent: false } : trustExpiryNote(terms, now);
-  return [
-    ...noticesOf(note?.urgent ? "warning" : "note", [note?.text]),
-    ...noticesOf("note", previousCertificateNotes(terms, now)),
-  ];
 }
 
 export function horizonOf(terms: LeafTerm[], now: number): FoundTrustExpiry | undefined {

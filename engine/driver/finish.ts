@@ -7,12 +7,18 @@ import { LEFT_ALARMS } from "../hosts";
 import type { Compared } from "../members";
 import { reconcilePeerServices } from "../operations/peers";
 import type { Ports } from "../ports";
-import { keepFromPruning, type MembershipFacts, verifyFirstStart, verifyMembership } from "../update";
+import {
+  keepFromPruning,
+  type MembershipFacts,
+  runChecks,
+  textsOf,
+  verifyFirstStart,
+  verifyMembership,
+} from "../update";
 import { awaitDifference } from "./differences";
 import { dueOf, readLifetimes } from "./expiry";
-import { type DriverFacts, nearOutages, type Outage, textsOf } from "./notice";
+import { type DriverFacts, nearOutages, type Outage } from "./notice";
 import { type DriverPorts, viewOf } from "./ports";
-import { checkCertificates } from "./status";
 
 export interface FinishRequest extends DriverFacts {
   /** Whether the update had steps. */
@@ -60,12 +66,26 @@ export async function finishUpdate(cluster: Cluster<DriverPorts<Ports>>, request
   const outlook = early(
     cluster.retry("the dates of certificates and snapshots", async () => {
       const viewed: Cluster = new Cluster(viewOf(ports), spec);
-      const [dates, { terms, notices }, revocations] = await Promise.all([
+      const lifetimes = readLifetimes(viewed, request);
+      const status = {
+        ...request,
+        cluster: viewed,
+        running: spec,
+        hasWork: !isUnchanged || request.hadSteps,
+        lifetimes,
+      };
+      const [dates, terms, notices, revocations] = await Promise.all([
         isOnKubernetes(viewed) ? readDates(viewed) : undefined,
-        checkCertificates(viewed, readLifetimes(viewed, request), spec, isUnchanged && !request.hadSteps),
+        lifetimes,
+        runChecks("end", [status]),
         spec.tls && readRecord(viewed),
       ]);
-      return { dates, revocations, due: dueOf(spec, terms, ports.clock.now()), near: textsOf(notices, "outage") };
+      return {
+        dates,
+        revocations,
+        due: dueOf(spec, terms, ports.clock.now()),
+        near: textsOf(notices.flat(), "outage"),
+      };
     }),
   );
   const facts = (isOnKubernetes(cluster) && (await settle(cluster, verified, request))) || verified;

@@ -1,18 +1,6 @@
 import type { EtcdSpec, LeafAlias } from "../../config";
 import type { HandedCertificates } from "../hosts";
 
-/** A finding about the running cluster that is not part of a plan. */
-export interface Notice {
-  /**
-   * `drift`: the cluster differs from its unchanged config, so an update is due. `outage`: members or clients will be
-   * cut off, and no update prevents it, so a scheduled update must fail.
-   */
-  level: "note" | "warning" | "drift" | "outage";
-  text: string;
-  /** Whether the plan has already warned of it. */
-  isInPlan?: true;
-}
-
 /** A finding that fails the update once all its work is done, so that a scheduled job alerts somebody. */
 export interface Outage {
   code: "ETCD_OUTAGE_NEAR" | "ETCD_DATA_CORRUPT" | "ETCD_NO_ANSWER";
@@ -21,14 +9,6 @@ export interface Outage {
 
 export function nearOutages(texts: string[]): Outage[] {
   return texts.map((text) => ({ code: "ETCD_OUTAGE_NEAR", text }));
-}
-
-export function noticesOf(level: Notice["level"], texts: (string | undefined)[]): Notice[] {
-  return texts.flatMap((text) => (text === undefined ? [] : [{ level, text }]));
-}
-
-export function textsOf(notices: Notice[], level: Notice["level"]): string[] {
-  return notices.filter((each) => each.level === level).map(({ text }) => text);
 }
 
 /** What only the driver knows about a cluster. */

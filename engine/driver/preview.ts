@@ -10,11 +10,12 @@ import {
   terms,
 } from "../../config";
 import { claimSecret, secretsOf } from "../certificates";
-import { assertNoStrangers, ownIssuerProblems } from "../checks";
+import { ownIssuerProblems } from "../checks";
 import { Cluster, early, type KubeCluster, refuse } from "../cluster";
 import { tolerate } from "../ports";
 import { type PlanSummary, reportUsers, reportUsersOfConfig, UNKNOWN_USER_STEPS } from "../summary";
 import {
+  checkAtStart,
   findRebuild,
   isTrustDue,
   joinHalves,
@@ -60,10 +61,11 @@ export async function previewUpdate(given: DriverPorts, request: PreviewRequest)
   const cluster = new Cluster(isReadOnly ? readOnlyPorts(given) : given, spec);
   if ("view" in given && !isReadOnly) void early(readAhead(cluster));
   const fresh = (): KubeCluster => new Cluster(isReadOnly ? readOnlyPorts(viewOf(given)) : viewOf(given), spec);
+  const start = { cluster, previous: request.state.finished, isNew: false };
   const [rebuild] = await Promise.all([
     findRebuild(cluster, request, fresh),
     assertOwnNames(cluster, request.state.finished),
-    assertNoStrangers(cluster, request.state.finished),
+    checkAtStart("name known", start).then(() => checkAtStart("before any write", start)),
   ]);
   if (!rebuild) return previewRunning(cluster, request);
   const asNew = rebuilding(request, rebuild);

@@ -55,6 +55,8 @@ export interface HostsWork {
   presence: ClusterPresence;
   /** Only in a preview: whether the update creates the certificates. The restarts are then not known yet. */
   isEarly?: boolean;
+  /** Only in a preview: the spec of the last update, even if none of its members is left. */
+  earlier?: EtcdSpec | undefined;
   /** Only in a preview: the hosts that will have received their certificates by this point. */
   provisioned?: string[];
 }

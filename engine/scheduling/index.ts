@@ -8,5 +8,5 @@ export type { PodTemplate, Stop } from "./pod";
 export { readQuotas } from "./quotas";
 export { jobReferences, memberReferences, type Reference } from "./references";
 export { amount, type PodResources, ROUNDING, shownAmount, sum, usage } from "./requests";
-export { findRestartProblems, whyNotStop } from "./restart-problems";
+export { type ComingStop, findRestartProblems, whyNoNextPod, whyNoSpace } from "./restart-problems";
 export { type LabelSelector, selects } from "./selectors";

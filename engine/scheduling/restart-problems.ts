@@ -1,6 +1,6 @@
 import { type CheckName, describeProblem } from "../../config";
-import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
-import { type LivePod, type LiveWorkload, tolerate } from "../ports";
+import type { Cluster, KubeCluster } from "../cluster";
+import { type KubePorts, type LivePod, type LiveWorkload, type Ports, tolerate } from "../ports";
 import { type Answer, admissionProblems, dryRunPod } from "./admission";
 import { judgeSpace, startSpaceProblem } from "./disk-space";
 import { budgetProblems, readBudgets, refusedEviction } from "./eviction";
@@ -93,26 +93,27 @@ function guessed(current: PodFields, template: PodFields): PodFields {
   return { ...withAdditionsOf(current, template), ...added } as PodFields;
 }
 
-/** Right before an eviction: why the member must keep running for now. `isEvicted`: whether budgets count. */
-export async function whyNotStop(
-  cluster: Cluster,
-  pod: LivePod,
-  workload: LiveWorkload,
-  isEvicted = true,
-): Promise<string | undefined> {
-  const [lack, restartProblem] = await Promise.all([
-    skips(cluster.spec, "diskSpace") ? undefined : startSpaceProblem(cluster, pod),
-    isOnKubernetes(cluster) ? whyNoNextPod(cluster, pod, workload, isEvicted) : undefined,
-  ]);
-  return restartProblem ?? (lack && describeProblem(judgeSpace(cluster.spec, [lack]).problems[0]!));
+/** A member that is about to stop for a restart. */
+export interface ComingStop<P extends Ports = Ports> {
+  cluster: Cluster<P>;
+  pod: LivePod;
+  /** With the template on which the member will start. */
+  workload: LiveWorkload;
+  /** Whether disruption budgets count. */
+  isEvicted: boolean;
 }
 
-async function whyNoNextPod(
-  cluster: KubeCluster,
-  pod: LivePod,
-  workload: LiveWorkload,
-  isEvicted: boolean,
-): Promise<string | undefined> {
+export async function whyNoSpace({ cluster, pod }: ComingStop): Promise<string | undefined> {
+  const lack = skips(cluster.spec, "diskSpace") ? undefined : await startSpaceProblem(cluster, pod);
+  return lack && describeProblem(judgeSpace(cluster.spec, [lack]).problems[0]!);
+}
+
+export async function whyNoNextPod({
+  cluster,
+  pod,
+  workload,
+  isEvicted,
+}: ComingStop<KubePorts>): Promise<string | undefined> {
   const { template } = workload.object.spec as { template: PodTemplate };
   const stop = { pod, keepsVolume: true, isEvicted };
   // The dry run of the whole pod covers the remaining references.

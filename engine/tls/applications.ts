@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { certificateOf, classify, describeProblem, type LeafSpec } from "../../config";
-import type { KubeAction, Planning } from "../action";
-import { type Check, kubeCheck, restartingAll } from "../action";
+import type { KubeAction, Part, Planning } from "../action";
+import { restartingAll } from "../action";
 import {
   type CaChanges,
   declaredWorkloads,
@@ -28,7 +28,7 @@ import { reissueCertificates } from "./leaves";
 import { revokedClients } from "./revocation";
 
 /** Refuses, before anything changes, a CA rotation that would lock out a declared application. */
-export const checkApplications: Check<Trust | undefined> = kubeCheck(async (planning, finalCas) => {
+export async function checkApplications(planning: Planning<KubePorts>, finalCas: Trust | undefined): Promise<Part> {
   const { cluster, previous } = planning;
   const found = await findApplicationProblems(cluster, previous);
   if (found.length === 0 && (await caReaders(planning)).length === 0) return {};
@@ -42,7 +42,7 @@ export const checkApplications: Check<Trust | undefined> = kubeCheck(async (plan
     problems.filter(({ cutsOff, isCertain }) => isCertain || (cutsOff && completes)).map(({ problem }) => problem),
   );
   return { warnings: [...problems.map(({ problem }) => describeProblem(problem)), ...readers.warnings] };
-});
+}
 
 /** Restarts the workloads in `tls.clients[].restart` that loaded outdated files. The input is the final set of CAs. */
 export const restartApplications: KubeAction<Trust | undefined> = {

@@ -24,7 +24,7 @@ export {
 export { syncMetadata } from "./metadata";
 export { mountsSpecSecrets } from "./mounts";
 export { warnOfOldCa } from "./old-ca";
-export { keptTrust, renewOldServerCert } from "./pause";
+export { keptTrust, mentionPause, renewOldServerCert } from "./pause";
 export {
   ensureTrust,
   findBrokenTrust,

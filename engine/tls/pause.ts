@@ -29,12 +29,12 @@ import { replacesServerCa, serverLeaf, servesOldServerCert, writeHeld } from "./
 /** The trust bundle after this update. While a CA rotation is paused, no CA is removed from it. */
 export async function keptTrust(update: Update, finalCas: Trust | undefined): Promise<Trust | undefined> {
   if (!update.request.spec.tls?.pauseCAChange) return finalCas;
-  await update.check(mentionPause, finalCas);
   const { observation, bundle } = await update.look();
   return finalCas && hasTlsMembers(observation) ? mergeTrust(bundle, finalCas) : finalCas;
 }
 
-async function mentionPause(planning: Planning, finalCas: Trust | undefined): Promise<Part> {
+export async function mentionPause(planning: Planning, finalCas: Trust | undefined): Promise<Part> {
+  if (!planning.request.spec.tls?.pauseCAChange) return {};
   const { observation, bundle } = await planning.look();
   const old = certificatesBeyond(bundle?.pem ?? "", (finalCas ?? bundle)?.pem);
   const isSameCa = finalCas && old.length === 0 && !(await replacesServerCa(planning, finalCas));

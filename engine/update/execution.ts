@@ -23,6 +23,7 @@ import {
 import { withSplitAdvice } from "../members";
 import type { KubePorts } from "../ports";
 import { NO_REQUESTS, type RequestKind, type Review, recordReview, reviewRequests } from "../requests";
+import { withStopChecks } from "./checks/run";
 import { REQUEST_RULES } from "./order";
 import { readAheadOfSteps } from "./read-ahead";
 
@@ -116,7 +117,7 @@ export async function execute<T>(
     return await withLease(ports, spec, holder, (guarded) =>
       run(
         new Execution(
-          new Cluster(sharingReads(guarded), spec),
+          new Cluster(sharingReads(withStopChecks(guarded)), spec),
           request,
           previous,
           new Journal(guarded, spec, firstRecord),

@@ -1,22 +1,19 @@
 import type { EtcdSpec } from "../../config";
 import { trustRevision } from "../../manifests";
 import type { UpdateRequest } from "../action";
-import { assertNoStrangers, assertPermissions, assertServerIsNoUser } from "../checks";
-import { Cluster, early, FatalError, hasKubernetes, type KubeCluster, type UpdateRecord } from "../cluster";
+import { Cluster, early, FatalError, type KubeCluster, type UpdateRecord } from "../cluster";
 import { removeAccess } from "../operations/remove-access";
 import type { KubePorts } from "../ports";
 import { awaitAddedPodObjects } from "../scheduling";
 import { assertGivenSecrets, hasEndingAnchor, type LeafRequest, sourceOf, toleratedOutages } from "../sources";
 import { restoreBundle } from "../tls";
 import { noteStaleTokens } from "../users";
-import { checkMembers, warnWithoutQuorum } from "./checks";
-import { assertDiskSpace } from "./disk-space";
+import { checkAtStart } from "./checks/run";
 import { type Execution, execute } from "./execution";
 import { planAhead, runAfterFailedCreation } from "./failed-creation";
 import { type Findings, withLockouts, withPlan } from "./findings";
 import { findLockouts } from "./lockout";
 import { beforeCertificates } from "./order";
-import { checkPods } from "./pods";
 import { readAheadOfCertificates } from "./read-ahead";
 import { relabelKeptObjects } from "./relabel";
 import { planTokens } from "./tokens";
@@ -58,23 +55,16 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
   const cluster = new Cluster(ports, spec);
   const begun = early(planAhead(ports, request, request.previous));
   const outages = early(toleratedOutages(cluster));
-  const strangers = early(assertNoStrangers(cluster, request.previous));
-  await assertPermissions(cluster);
-  await strangers;
-  await assertGivenSecrets(cluster, request.previous);
+  await checkAtStart("before first half", { cluster, previous: request.previous });
   const { planner, attempt } = await begun;
   const { previous } = planner;
-  const { observation, bundle } = await planner.live();
-  if (hasKubernetes(observation)) await warnWithoutQuorum(observation, previous);
-  const gatewayUser = early(assertServerIsNoUser(observation, previous));
-  await planner.check(checkMembers);
-  await gatewayUser;
+  const { bundle } = await planner.live();
+  await planner.check("first half begins");
   const finalCas = await beforeCertificates(planner);
   const [lockouts, { lockout, work }] = await Promise.all([
     findLockouts(planner, finalCas),
     planTokens(planner),
-    planner.check(checkPods),
-    planner.check(assertDiskSpace),
+    planner.check("first half planned"),
   ]);
   const { findings } = planner;
   const isKnown = finalCas !== undefined && finalCas.coming === undefined;

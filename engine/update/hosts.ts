@@ -4,12 +4,9 @@ import {
   fixedProblems,
   type OperationKind,
   revocableLeaves,
-  SUPPLIED_CA,
-  strangerProblems,
   withoutCode,
 } from "../../config";
 import type { Action, Update, UpdateRequest } from "../action";
-import { assertServerIsNoUser, historyProblems } from "../checks";
 import { Cluster, Journal, refuse, withLease } from "../cluster";
 import {
   afterMembershipChange,
@@ -28,7 +25,6 @@ import {
   install,
   installFiles,
   isForming,
-  keptOldCa,
   memberTroubles,
   pauseIsSet,
   previousCertificateWarnings,
@@ -39,18 +35,15 @@ import {
   schedule,
   settleHosts,
   takeOwnership,
-  toolProblems,
   uninstallDropped,
-  unitProblems,
   withCas,
   withOldServer,
 } from "../hosts";
-import type { PlanStep } from "../plan";
 import type { HostsPorts } from "../ports";
 import { DESTRUCTIVE } from "../requests";
 import { restoreRevocations, retireCertificates, revokeCertificates } from "../tls";
-import { anchorsOf, certificatesOf, commonNameOf, type Trust } from "../x509";
-import { mentionOutage } from "./checks";
+import { anchorsOf, certificatesOf, type Trust } from "../x509";
+import { checkAtStart, withStopChecks } from "./checks/run";
 import { Execution } from "./execution";
 import { withLockouts } from "./findings";
 import { findLockouts } from "./lockout";
@@ -132,8 +125,6 @@ const updateMembers: Action<HostsWork, Result> = {
     const drift = ended || presence.start === "bootstrap" ? [] : await memberTroubles(cluster, presence);
     planning.add({ warnings: drift, place: "first" });
     const operation = ended ?? (await updateHosts(planning, work));
-    // The preview may have ended before the checks of the whole plan.
-    if (presence.start === "continue") await planning.check(mentionOutage);
     const hasComparedCas = !ended && planning.did(handOverLeaves);
     return {
       warnings: cluster.spec.tls?.pauseCAChange && !hasComparedCas ? [pauseIsSet()] : [],
@@ -175,40 +166,24 @@ export async function previewHosts(
   await assertHostsAnswer(ports, earlier !== undefined);
   const { notes, warnings = [] } = await checkHosts(ports, { ...request, spec }, isEarly);
   refuse(faults);
-  if (request.isCaSupplied) {
-    const before = earlier && { names: earlier.spec.tls?.client.allowedNames };
-    refuse(strangerProblems(spec, SUPPLIED_CA, before).map(withoutCode));
-  }
-  refuse(await toolProblems(cluster));
+  await checkAtStart("before any write", { cluster, previous: earlier?.spec, isNew: !earlier });
   const presence = await readPresence(ports, { ...request, spec }, earlier?.spec);
   const planner = new Planner(cluster, updateRequest(spec, request), previousOf(presence, earlier));
-  // Hosts join, and restores run, before the other checks of the members.
-  if (presence.start !== "bootstrap") refuse(historyProblems({ pods: await cluster.pods() }, spec, planner.previous));
-  if (!isEarly)
-    planner.add({ warnings: await checkGivenCertificates(cluster, request, presence.start === "continue") });
+  const given = { cluster, request, presence, isEarly, earlier: earlier?.spec };
+  await planner.check("hosts read", given);
   const held = isEarly ? { request, warnings: [] } : await withOldServer(cluster, request);
   const coming = { isAdoption: notes.length > 0, ca: isEarly ? undefined : (held.request.ca ?? "") };
   const previous = presence.start === "continue" ? await previousCertificateWarnings(cluster, coming) : [];
   planner.add({ notes, warnings: [...held.warnings, ...warnings, ...previous], place: "first" });
-  if (!isEarly && presence.start === "continue") planner.add({ warnings: await keptOldCa(cluster, request) });
-  const work = { cluster, request: held.request, presence, isEarly };
-  const preview = await previewOf(planner, () => hostsSequence(planner, work));
-  if (presence.start === "continue") {
-    const { ownServer, leaves } = request;
-    const commonName = ownServer?.commonName ?? (isEarly ? undefined : commonNameOf(leaves.server?.certificate));
-    const server = { commonName, isSupplied: !ownServer };
-    await assertServerIsNoUser((await planner.live()).observation, undefined, server);
-  }
-  const steps = planner.parts.flatMap((part) => part.steps ?? []);
-  // A member that is down comes back first. The trial before its next restart then refuses the unit.
-  if (steps.some(startsMember) && !steps.some(({ kind }) => kind === "put-back")) refuse(await unitProblems(cluster));
+  const work = { ...given, request: held.request };
+  const preview = await previewOf(planner, async () => {
+    const result = await hostsSequence(planner, work);
+    await planner.check("hosts planned", given);
+    return result;
+  });
   const handed = { leaves: isEarly ? undefined : held.request.leaves, ownServer: request.ownServer };
   const lockouts = presence.start === "continue" && (await findLockouts(planner, givenTrust(request), handed));
   return { ...withLockouts(preview, lockouts || {}), discards: presence.discards };
-}
-
-function startsMember({ kind, mayRestart }: PlanStep): boolean {
-  return mayRestart === true || ["restart", "install", "start"].includes(kind);
 }
 
 /** Returns undefined if the CA does not exist yet. */
@@ -236,7 +211,7 @@ export async function carryOutHosts(
     // Another update may have run meanwhile.
     const presence = await readPresence(guarded, request, earlier?.spec);
     const previous = previousOf(presence, earlier);
-    const cluster = new Cluster(guarded, spec);
+    const cluster = new Cluster(withStopChecks(guarded), spec);
     const execution = new Execution(cluster, updateRequest(spec, request), previous, journal);
     await checkGivenCertificates(cluster, request, presence.start === "continue");
     const held = await withOldServer(cluster, request);

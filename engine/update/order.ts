@@ -18,8 +18,6 @@ import { DESTRUCTIVE, EVERY_REQUEST, type RequestRule } from "../requests";
 import { isFailing } from "../restarts";
 import {
   awaitNewCertificates,
-  checkApplications,
-  checkKeptKeys,
   copyOldServerCert,
   deleteTestCertificates,
   discoverCas,
@@ -50,14 +48,12 @@ import {
   setBundle,
   switchServerCert,
   syncCaFiles,
-  warnOfEndingCa,
   warnOfOldCa,
   withCaFiles,
   withMissingCas,
 } from "../tls";
 import { casNotIn, mergeTrust, type Trust } from "../x509";
 import { shareFieldOwnership } from "./field-managers";
-import { mentionCutOff, refuseScaledDown } from "./lost-quorum";
 
 /*
  * The order of an update, which is the same for `pulumi preview`, `pulumi up` and GitOps. An update has two halves, and
@@ -69,7 +65,6 @@ import { mentionCutOff, refuseScaledDown } from "./lost-quorum";
  * whole update is done, or undefined if a preview cannot know them.
  */
 export async function beforeCertificates(update: Update): Promise<Trust | undefined> {
-  await update.check(refuseScaledDown, REQUEST_RULES);
   await update.do(restoreRevocations);
   await update.do(retireCertificates);
   // This half restarts only members that use TLS. Without TLS, one-time requests (such as a restore) can wait for the
@@ -89,14 +84,13 @@ export async function beforeCertificates(update: Update): Promise<Trust | undefi
  * cert-manager has changed.
  */
 export async function afterCertificates(update: Update, finalCas: Trust | undefined, renewed = false): Promise<void> {
-  await update.check(refuseScaledDown, REQUEST_RULES);
   await update.do(removeAccess, { moment: "first" });
   const hasNewCertificates = (await issueCertificates(update, finalCas)) || renewed;
   if ((await prepareData(update, finalCas)) === "stop") return;
   await bringMembersUp(update);
-  await update.check(checkApplications, finalCas);
+  await update.check("CAs known", finalCas);
   await prepareRestarts(update, finalCas);
-  await update.check(mentionCutOff);
+  await update.check("before restarts", finalCas);
 
   const keptCas = await keptTrust(update, finalCas);
   const { observation, bundle } = await update.look();
@@ -153,15 +147,14 @@ async function trustNewCa(update: Update): Promise<Trust | undefined> {
   await update.do(deleteTestCertificates);
   await restoreBundle(update);
   const finalCas = await update.do(discoverCas, update.request.spec);
-  await update.check(checkApplications, finalCas);
-  await update.check(warnOfEndingCa, finalCas);
+  await update.check("CAs known", finalCas);
   await update.do(renewExpired, "before certificates");
   const [brokenTrust] = await Promise.all([
     update.do(findBrokenTrust, { wanted: finalCas, phase: "before certificates" }),
     update.do(warnOfOldCa, finalCas),
   ]);
   // If members already reject each other, the new CA has signed, and the repair must not wait.
-  if (!brokenTrust?.repair) await update.check(checkKeptKeys, finalCas);
+  if (!brokenTrust?.repair) await update.check("before trusting CAs", finalCas);
   const before = await update.look();
   // Prefer the repair's trust bundle, which leaves out expired CAs.
   const known = brokenTrust?.repair ? { pem: brokenTrust.repair.bundle } : withMissingCas(before.bundle, brokenTrust);

@@ -3,7 +3,6 @@ import {
   type Action,
   type AnyAction,
   appliesTo,
-  type Check,
   lookAt,
   type Part,
   type Planned,
@@ -13,10 +12,15 @@ import {
   type UpdateRequest,
 } from "../action";
 import { type Cluster, type Observation, refuse } from "../cluster";
+import type { HostsWork } from "../hosts";
 import { DESTRUCTIVE, declineStep, NO_REQUESTS, type RequestKind, type Review, reviewRequests } from "../requests";
+import type { Trust } from "../x509";
+import type { Moments, PlanMoment } from "./checks/moments";
+import type { Row } from "./checks/row";
+import { runChecks } from "./checks/run";
+import { changesMembers } from "./checks/same-data";
 import { type Findings, findingsOf } from "./findings";
 import { REQUEST_RULES } from "./order";
-import { changesMembers, checkMemberData } from "./same-data";
 
 interface Entry extends PlannedPart {
   action?: AnyAction | undefined;
@@ -27,7 +31,7 @@ export class Planner implements Planning {
   readonly parts: Entry[] = [];
   review = NO_REQUESTS;
   private readonly reviewed: RequestKind[] = [];
-  private readonly checked = new Set<Check<never>>();
+  private readonly checked = new Set<Row>();
   private first: Promise<State> | undefined;
   /** The changes that the plan so far makes to the live state. */
   private state: Partial<State> = {};
@@ -70,14 +74,13 @@ export class Planner implements Planning {
     if (!appliesTo(this.cluster, action) || (action.isPlannedOnce && this.did(action))) return undefined as Out;
     const { result, ...part } = await this.plan(action, input as In);
     this.add(part, action);
-    if (part.steps?.some(changesMembers)) await this.check(checkMemberData);
+    if (part.steps?.some(changesMembers)) await this.check("membership changes");
     return result as Out;
   }
 
-  async check<In>(check: Check<In>, input?: In): Promise<void> {
-    if (this.checked.has(check)) return;
-    this.checked.add(check);
-    this.add(await check(this, input as In));
+  async check(moment: PlanMoment, input?: Trust | HostsWork): Promise<void> {
+    const given = [this, input] as Parameters<Moments[PlanMoment]>;
+    for (const part of await runChecks(moment, given, this.checked)) this.add(part);
   }
 
   protected async plan<In, Out>(action: Action<In, Out>, input: In): Promise<Planned<Out>> {

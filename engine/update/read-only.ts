@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
 import { classify, type EtcdSpec, keyName } from "../../config";
 import type { Action, Planned, State } from "../action";
-import { checkOwnership, checkReplacement, historyProblems } from "../checks";
-import { Cluster, isMigrated, refuse } from "../cluster";
+import { Cluster, isMigrated } from "../cluster";
 import type { Lockout } from "../plan";
 import { Failure, type KubePorts } from "../ports";
 import { NO_REQUESTS, type Review } from "../requests";
 import { keepsOldServerCert, unlessHidden } from "../tls";
+import type { PlanMoment } from "./checks/moments";
 import { comingRevision, comingRevocations } from "./coming-revision";
 import { withPlan } from "./findings";
 import { findLockouts } from "./lockout";
@@ -64,10 +64,8 @@ export async function previewReadOnly(
   const { spec } = request;
   const { kind } = classify(previous, spec);
   const reading = new ReadOnlyPlanner(new Cluster(ports, spec), { ...request, hidesSecrets: true }, previous);
-  const { workload, pods } = (await reading.live()).observation;
-  if (workload)
-    refuse([...checkOwnership(spec, request, workload, previous), ...checkReplacement(spec, workload, previous)]);
-  refuse(historyProblems({ workload, pods }, spec, previous));
+  await reading.check("read-only preview");
+  const { workload } = (await reading.live()).observation;
   const isPlannable = workload && previous && isMigrated(workload, spec);
   const lockouts = isPlannable ? await planAll(reading) : [];
   const { steps, notes, warnings = [] } = reading.findings;
@@ -120,7 +118,9 @@ class ReadOnlyPlanner extends Planner {
     return { ...state, observation };
   }
 
-  override async check(): Promise<void> {}
+  override async check(moment: PlanMoment): Promise<void> {
+    if (moment === "read-only preview") await super.check(moment);
+  }
 
   override async reviewRequests(): Promise<Review> {
     return NO_REQUESTS;

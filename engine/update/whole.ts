@@ -2,15 +2,8 @@ import { classify, type EtcdSpec, keyName, type OperationKind, terms } from "../
 import { stageOf } from "../../manifests";
 import { type Action, hasTlsMembers, type KubeAction, lookAt, type Part, type UpdateRequest } from "../action";
 import { ownIssuedSecrets } from "../certificates";
-import {
-  checkOwnership,
-  checkPrerequisites,
-  checkReplacement,
-  isNeededLater,
-  issuerWarnings,
-  refuseForeign,
-} from "../checks";
-import { type Cluster, early, FatalError, isOnKubernetes, type Observation, refuse, unshared } from "../cluster";
+import { refuseForeign } from "../checks";
+import { type Cluster, FatalError, isOnKubernetes, type Observation, unshared } from "../cluster";
 import { planNewCluster } from "../operations/create";
 import { resumeMigration } from "../operations/migrate";
 import { planSize, sizePlanStep } from "../operations/resize";
@@ -18,13 +11,11 @@ import { displayText } from "../plan";
 import { memberStates } from "../restarts";
 import { awaitAddedPodObjects } from "../scheduling";
 import { dropSecrets, planFinal, syncMetadata } from "../tls";
-import { assertNoneComesBack, noteStaleTokens } from "../users";
+import { noteStaleTokens } from "../users";
 import type { Trust } from "../x509";
-import { CHECKS_AFTER, CHECKS_BEFORE, warnWithoutQuorum } from "./checks";
 import { Execution } from "./execution";
 import { tidyUp, withoutLateStamps } from "./late-changes";
 import { afterCertificates } from "./order";
-import { checkPods } from "./pods";
 import { readAheadOfCertificates } from "./read-ahead";
 import { relabelKeptObjects } from "./relabel";
 import { restartForTokens, type TokenWork } from "./tokens";
@@ -49,15 +40,16 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
     const { cluster, previous } = planning;
     // Report problems in the config itself first.
     const { kind } = classify(previous, cluster.spec);
+    await planning.check("before second half");
     if ((await planning.do(admit, firstHalf)) === "new") {
-      await assertNoneComesBack((await planning.live()).observation);
-      return { ...(await checkPods(planning)), result: kind };
+      await planning.check("new cluster planned");
+      return { result: kind };
     }
-    for (const check of CHECKS_BEFORE) await planning.check(check);
+    await planning.check("second half begins");
     await planning.do(syncMetadata);
     await afterCertificates(planning, await firstHalf(), renewed);
     await planning.do(dropSecrets);
-    for (const check of CHECKS_AFTER) await planning.check(check);
+    await planning.check("second half planned");
     if (!planning.shown.some((part) => part.steps?.length && part.kind !== "none")) return { result: kind };
     if (losesUnknownTls((await planning.live()).observation, cluster.spec, previous))
       return { notes: [unknownTls(cluster.spec)], place: "first", result: "remove" };
@@ -90,9 +82,7 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
   },
 };
 
-/**
- * Checks that the stack may update this workload, and returns whether it exists. If not, a preview has no more to plan.
- */
+/** Returns whether the workload exists. If not, a preview has no more to plan. An update checks its owner again. */
 const admit: KubeAction<FirstHalf, "running" | "new" | undefined> = {
   needsKubernetes: true,
   keepsState: true,
@@ -100,19 +90,8 @@ const admit: KubeAction<FirstHalf, "running" | "new" | undefined> = {
   readOnly: "skip",
 
   async plan(planning) {
-    const { cluster, request, previous } = planning;
-    const warnings = early(issuerWarnings(cluster));
-    // The reads below would fail if a resource kind or a permission is missing.
-    const problems = await checkPrerequisites(cluster, previous);
-    refuse(problems.filter((problem) => !(request.awaits && isNeededLater(problem, request.spec))));
-    const { observation } = await planning.live();
-    const { workload } = observation;
-    // With TLS, the preview of the first half has already warned.
-    if (!request.spec.tls) await warnWithoutQuorum(observation, previous);
-    if (!workload) return { ...(await planNewCluster(planning)), result: "new" };
-    refuse(checkOwnership(request.spec, request, workload, previous));
-    refuse(checkReplacement(request.spec, workload, previous));
-    return { warnings: await warnings, result: "running" };
+    const { workload } = (await planning.live()).observation;
+    return workload ? { result: "running" } : { ...(await planNewCluster(planning)), result: "new" };
   },
 
   async run(running, firstHalf) {

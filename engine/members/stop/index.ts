@@ -1,3 +1,3 @@
-export { keepsQuorumWithout } from "./quorum";
+export { keepsQuorumWithout, type StopChecks } from "./quorum";
 export { scaling } from "./reasons";
 export { awaitStop, stopMember, tryStop } from "./stop-member";

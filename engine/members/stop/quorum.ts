@@ -2,8 +2,8 @@ import { TRUST_REVISION } from "../../../manifests";
 import { type Cluster, FatalError, isOnHosts, type Journal, refuseForeignTemplate } from "../../cluster";
 import { deletedClaim, keepsVolume } from "../../data";
 import { needsEveryVoter } from "../../plan";
-import { type LivePod, type PublicStatus, tolerate } from "../../ports";
-import { whyNotStop } from "../../scheduling";
+import { type LivePod, type Ports, type PublicStatus, tolerate } from "../../ports";
+import type { ComingStop } from "../../scheduling";
 import { cachedForMs, pickSuccessor } from "../ages";
 import type { ClusterHealth } from "../health";
 import { type HealthCheck, mayVote, votingHealth } from "../health-check";
@@ -13,11 +13,22 @@ import { type Drain, LEADS, overridesBudget, type Restart, type StopProblem } fr
 
 /* The proofs that the cluster can do without a voting member. */
 
+/** Only the ports of an update have this, so nothing else can restart a member. */
+export interface StopChecks {
+  /** Why the member must keep running for now. */
+  whyNotStop(stop: ComingStop): Promise<string | undefined>;
+}
+
 /** Runs the slow checks first. The final check takes one round trip, and the stop follows it immediately. */
 export async function proveRestart(cluster: Cluster, restart: Restart): Promise<StopProblem> {
   const { reason, pod, workload } = restart;
   const [restartProblem, lastLook] = await Promise.all([
-    whyNotStop(cluster, pod, workload, !overridesBudget(reason, pod)),
+    (cluster.ports as Ports & StopChecks).whyNotStop({
+      cluster,
+      pod,
+      workload,
+      isEvicted: !overridesBudget(reason, pod),
+    }),
     prepareLook(cluster, restart),
     assertNextUnitRuns(cluster, restart),
   ]);

@@ -1,5 +1,7 @@
-import { type Check, type KubeOperation, kubeCheck, wantedCluster, withNewVolumes } from "../../action";
+import type { Part, Planning } from "../../action";
+import { type KubeOperation, wantedCluster, withNewVolumes } from "../../action";
 import { isMigrated, refuse } from "../../cluster";
+import type { KubePorts } from "../../ports";
 import { changeSize, planSize, sizePlanStep } from "../resize";
 import {
   afterJoin,
@@ -77,18 +79,17 @@ export const removeOld: KubeOperation<true> = {
 };
 
 /** Refuses a config that is incompatible with the old members, while they are in the cluster. */
-export const checkOldMembers: Check = kubeCheck(async (planning) => {
+export async function checkOldMembers(planning: Planning<KubePorts>): Promise<void> {
   refuse(await followProblems((await planning.live()).observation, planning.request.spec, planning.previous));
-  return {};
-});
+}
 
-export const mentionOldMembers: Check = kubeCheck(async (planning) => {
+export async function mentionOldMembers(planning: Planning<KubePorts>): Promise<Part> {
   const { cluster } = planning;
   const hasEnded = isMigrated((await planning.live()).observation.workload!, cluster.spec);
   return {
     ...(hasEnded ? { notes: leftForGoodNotes(cluster.spec) } : await oldStatefulSetNotes(cluster)),
     place: "last",
   };
-});
+}
 export { oldMembersCause } from "./notes";
 export { resumeMigration } from "./workload";

@@ -1,8 +1,10 @@
 import { type EtcdSpec, keyName, memberName, withoutToken } from "../../../config";
-import { type Check, type KubeOperation, kubeCheck, type Part, withNewVolumes } from "../../action";
+import type { Planning } from "../../action";
+import { type KubeOperation, type Part, withNewVolumes } from "../../action";
 import { otherClassProblems } from "../../checks";
 import { type KubeObservation, namedOrdinal, type Replacement } from "../../cluster";
 import { hasOwnLabels, type MemberClaim, misplacedMembers, namesOf } from "../../data";
+import type { KubePorts } from "../../ports";
 import { planReplacements, replaceEach, replacementOf } from "../replace";
 
 /** Moves members whose StorageClass differs from the spec to new volumes, one at a time. */
@@ -40,7 +42,7 @@ function isSpared({ claim }: MemberClaim, spec: EtcdSpec, previous = spec): bool
   return !hasOwnLabels(claim, spec) && previous.storage.className === spec.storage.className;
 }
 
-export const mentionSparedClaims: Check = kubeCheck(async (planning) => {
+export async function mentionSparedClaims(planning: Planning<KubePorts>): Promise<Part> {
   const {
     request: { spec },
     previous,
@@ -56,7 +58,7 @@ export const mentionSparedClaims: Check = kubeCheck(async (planning) => {
       `the update keeps PersistentVolumeClaim ${namesOf(spared).join(", ")}, which this cluster did not create, although ${keyName("storage.class")} names another StorageClass. To move a member, and delete its PVC with all the data on it, name it in ${keyName("rollout.replace")}`,
     ],
   };
-});
+}
 
 /** The leader comes last. */
 async function dueMoves(

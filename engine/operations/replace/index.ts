@@ -1,7 +1,9 @@
-import { type Check, kubeCheck, type Operation, type Running, withNewVolumes } from "../../action";
+import type { Part, Planning } from "../../action";
+import { type Operation, type Running, withNewVolumes } from "../../action";
 import { spreadNotes } from "../../checks";
 import { type Observation, type Replacement, readReplacement } from "../../cluster";
 import { effectOf } from "../../plan";
+import type { KubePorts } from "../../ports";
 import { MemberReplacement } from "./replacement";
 import { dropped, dueReplacements, forgetCalledOff, planReplacements } from "./replacement-plan";
 
@@ -46,9 +48,9 @@ export async function replaceEach(running: Running, replacements: Replacement[])
   }
 }
 
-export const mentionSpread: Check = kubeCheck(async (planning) => {
+export async function mentionSpread(planning: Planning<KubePorts>): Promise<Part> {
   const { cluster, pods } = (await planning.live()).observation;
   const moves = planning.parts.some(({ steps }) => steps?.some((step) => effectOf(step) === "delete-volume"));
   return moves ? {} : { notes: await spreadNotes(cluster, pods), place: "last" };
-});
+}
 export { REPLACE } from "./request";

@@ -28,6 +28,8 @@ export class Still {
   publicStatus = {};
   /** The members that cannot forward renewals. */
   stalled = [];
+  /** Stands in for the checks before a stop. */
+  whyNotStop = async (_stop) => undefined;
   /** Called before each call. */
   onCall = (_name, _args) => {};
 
@@ -119,7 +121,12 @@ export class Still {
       this.now += ms;
     };
     return new Cluster(
-      { ...ports, clock: { now: () => BORN + this.now, monotonic: () => this.now, sleep }, report: {} },
+      {
+        ...ports,
+        clock: { now: () => BORN + this.now, monotonic: () => this.now, sleep },
+        report: {},
+        whyNotStop: this.whyNotStop,
+      },
       this.spec,
     );
   }

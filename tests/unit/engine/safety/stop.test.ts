@@ -1,10 +1,6 @@
 import { awaitStop, HealthCheck, LeaderWatch, scaling, stopMember, tryStop } from "../../../../engine/members";
-import { whyNotStop } from "../../../../engine/scheduling";
 import { TRUST_REVISION } from "../../../../manifests";
 import { BORN, dated, Still } from "./still";
-
-jest.mock("../../../../engine/scheduling", () => ({ whyNotStop: jest.fn() }));
-beforeEach(() => whyNotStop.mockReset());
 
 const STOPPED = { done: "stopped" };
 const journal = { leads() {} };
@@ -286,9 +282,7 @@ describe("a restart", () => {
 
   test("waits for room for the next pod, and for budgets unless it overrides them", async () => {
     const still = new Still().breakSidecar(2);
-    whyNotStop.mockImplementation(async (_cluster, _pod, _workload, isEvicted) =>
-      isEvicted ? "two budgets" : undefined,
-    );
+    still.whyNotStop = async ({ isEvicted }) => (isEvicted ? "two budgets" : undefined);
     await keeps(still, stop(still, "rolling-restart"), "two budgets");
     await stops(still, "rollback");
   });

@@ -1,7 +1,8 @@
 import "../../../simulation/world/quick";
 import type { EtcdSpec } from "../../../../config";
 import type { Cost } from "../../../../engine/plan/cost";
-import { CHECKS_AFTER } from "../../../../engine/update/checks";
+import { everywhere } from "../../../../engine/update/checks/row";
+import { CHECKS } from "../../../../engine/update/checks/table";
 import { killEverywhere, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 import { authority } from "../../../simulation/world/leaves";
 import { type PreviewResult, preview } from "../../../simulation/world/program";
@@ -110,8 +111,8 @@ describe.each([
 
   test("a planner's warning is printed once although there is nothing to do", async () => {
     const scenario = await Scenario.settled(specOf());
-    CHECKS_AFTER.push(async () => ({ warnings: ["not done"] }));
-    const { preview, warnings } = await scenario.once(specOf()).finally(() => CHECKS_AFTER.pop());
+    CHECKS.push(everywhere(async () => ({ warnings: ["not done"] }), "second half planned"));
+    const { preview, warnings } = await scenario.once(specOf()).finally(() => CHECKS.pop());
     expect(preview.changed).toEqual([]);
     for (const each of [preview.warnings, warnings]) expect(each.filter((line) => line === "not done")).toHaveLength(1);
   });

@@ -1,8 +1,8 @@
-import { codedProblem } from "../../config";
-import type { Planning } from "../action";
-import { refuse } from "../cluster";
-import { deletedClaim, keepsVolume } from "../data";
-import type { LivePod } from "../ports";
+import { codedProblem } from "../../../config";
+import type { Planning } from "../../action";
+import { refuse } from "../../cluster";
+import { deletedClaim, keepsVolume } from "../../data";
+import type { LivePod } from "../../ports";
 
 /**
  * Returns warnings about PVCs that are being deleted and would disappear at the next eviction. Refuses a plan that

@@ -1,8 +1,8 @@
-import { withoutToken } from "../../config";
-import type { Part, Planning } from "../action";
-import { isOnHosts, type Observation, refuse } from "../cluster";
-import { allows, type Compared, compareFor, differenceProblem, type MemberChange, sourceIn } from "../members";
-import type { PlanStep } from "../plan";
+import { withoutToken } from "../../../config";
+import type { Part, Planning } from "../../action";
+import { isOnHosts, type Observation, refuse } from "../../cluster";
+import { allows, type Compared, compareFor, differenceProblem, type MemberChange, sourceIn } from "../../members";
+import type { PlanStep } from "../../plan";
 
 export function changesMembers({ kind }: PlanStep): boolean {
   return ["remove", "delete-volume", "add", "promote"].includes(kind);

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { describeProblem } from "../../config";
-import { type Check, kubeCheck } from "../action";
+import { describeProblem } from "../../../config";
+import type { Part, Planning } from "../../action";
 import {
   admittedMemberPod,
   checkPodObjects,
@@ -9,15 +9,15 @@ import {
   deniedConnections,
   placementWarnings,
   tryPods,
-} from "../checks";
-import { early, type KubeCluster, type Observation, refuse } from "../cluster";
-import { costOf, effectOf, type PlanStep } from "../plan";
-import type { LivePod } from "../ports";
-import { findRestartProblems, type Stop } from "../scheduling";
+} from "../../checks";
+import { early, type KubeCluster, type Observation, refuse } from "../../cluster";
+import { costOf, effectOf, type PlanStep } from "../../plan";
+import type { KubePorts, LivePod } from "../../ports";
+import { findRestartProblems, type Stop } from "../../scheduling";
 import { checkDeletedClaims } from "./deleted-claims";
 
 /** Checks whether Kubernetes would run the pods that the plan so far creates, and the pods for scheduled snapshots. */
-export const checkPods: Check = kubeCheck(async (planning) => {
+export async function checkPods(planning: Planning<KubePorts>): Promise<Part> {
   const { cluster, previous } = planning;
   const { observation } = await planning.live();
   const { workload, pods, release } = observation;
@@ -57,7 +57,7 @@ export const checkPods: Check = kubeCheck(async (planning) => {
     ? []
     : pods.filter(({ name }) => !steps.some((step) => effectOf(step) === "delete-volume" && step.member === name));
   return { notes, warnings: [...warnings, ...(await placementWarnings(cluster, staying))] };
-});
+}
 
 /** Throws `Refusal` if the steps stop a member that could not start again. `cluster` has the update's new spec. */
 async function restartWarnings(

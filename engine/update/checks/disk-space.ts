@@ -1,9 +1,9 @@
-import { type CodedProblem, describeProblem } from "../../config";
-import type { Part, Planning } from "../action";
-import { refuse } from "../cluster";
-import { effectOf, type PlanStep } from "../plan";
-import type { LivePod } from "../ports";
-import { judgeSpace, startSpaceProblem } from "../scheduling";
+import { type CodedProblem, describeProblem } from "../../../config";
+import type { Part, Planning } from "../../action";
+import { refuse } from "../../cluster";
+import { effectOf, type PlanStep } from "../../plan";
+import type { LivePod } from "../../ports";
+import { judgeSpace, startSpaceProblem } from "../../scheduling";
 
 /**
  * Throws `Refusal` if the plan restarts a member that lacks the free space to start again. If such a member is not

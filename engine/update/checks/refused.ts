@@ -7,13 +7,13 @@ import {
   ownCertificates,
   same,
   terms,
-} from "../../config";
-import { renderCertificates } from "../../manifests";
-import { gatewayFault, leafFault } from "../certificates";
-import { type Cluster, isOnKubernetes, readBundle } from "../cluster";
-import { tolerate } from "../ports";
-import { isEdited } from "../sources";
-import { type Notice, noticesOf } from "./notice";
+} from "../../../config";
+import { renderCertificates } from "../../../manifests";
+import { gatewayFault, leafFault } from "../../certificates";
+import { type Cluster, isOnKubernetes, readBundle } from "../../cluster";
+import { tolerate } from "../../ports";
+import { isEdited } from "../../sources";
+import { type Notice, noticesOf } from "./moments";
 
 /**
  * Judges the certificates that members and applications have now. Nothing else notices a bad renewal before a

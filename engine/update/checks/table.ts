@@ -1,0 +1,79 @@
+import { mentionFreeSpace } from "../../operations/defragment";
+import { checkOldMembers, mentionOldMembers } from "../../operations/migrate";
+import { mentionSparedClaims } from "../../operations/move";
+import { mentionSpread } from "../../operations/replace";
+import { whyNoNextPod, whyNoSpace } from "../../scheduling";
+import { checkApplications, checkKeptKeys, mentionPause, warnOfEndingCa } from "../../tls";
+import { checkCertificates } from "./certificates";
+import { assertDiskSpace, checkDiskSpace } from "./disk-space";
+import { findDeleted, findDrift, findOldSnapshot } from "./drift";
+import * as hosts from "./hosts";
+import { mentionCutOff, refuseScaledDown, warnInSecondHalf, warnWithoutQuorum } from "./lost-quorum";
+import * as members from "./members";
+import { AFTER_PLAN, BEFORE_PLAN } from "./moments";
+import { checkPods } from "./pods";
+import { everywhere, onHosts, onKubernetes, type Row } from "./row";
+import { checkMemberData } from "./same-data";
+import * as start from "./start";
+
+/**
+ * Every check of a cluster, with its platform and its moments (see `Moments`). If several checks of a moment refuse, the
+ * user sees the first. Each runs at most once for a plan.
+ */
+export const CHECKS: Row[] = [
+  onKubernetes(start.warnOfForeignClaims, "name known"),
+  onKubernetes(start.checkPermissions, "before first half"),
+  onKubernetes(start.checkKeptHistory, "before any write"),
+  onKubernetes(start.checkExposure, "before any write"),
+  onKubernetes(start.checkStrangers, "before any write", "before first half"),
+  onKubernetes(start.checkGivenSecrets, "before first half"),
+  onKubernetes(start.checkNeededObjects, "before second half"),
+
+  onHosts(hosts.checkTools, "before any write"),
+  onHosts(hosts.checkStrangers, "hosts read"),
+  onHosts(hosts.checkHistory, "hosts read"),
+  onHosts(hosts.checkHandedCertificates, "hosts read"),
+  onHosts(hosts.mentionKeptCa, "hosts read"),
+
+  onKubernetes(warnWithoutQuorum, "first half begins"),
+  onKubernetes(warnInSecondHalf, "second half begins"),
+  onKubernetes(start.checkWorkload, "second half begins", "read-only preview"),
+  onKubernetes(start.mentionIssuers, "second half begins"),
+  onKubernetes(checkOldMembers, "second half begins"),
+  everywhere(members.checkHistory, ...BEFORE_PLAN, "read-only preview"),
+  everywhere(members.checkAuthentication, ...BEFORE_PLAN),
+  onKubernetes(members.checkDeletedUsers, ...BEFORE_PLAN, "new cluster planned"),
+  onKubernetes(members.checkSignIn, ...BEFORE_PLAN),
+  everywhere(members.checkQuota, ...BEFORE_PLAN),
+  onKubernetes(members.checkGatewayUser, "first half begins"),
+  onKubernetes(refuseScaledDown, ...BEFORE_PLAN),
+
+  onKubernetes(checkApplications, "CAs known"),
+  everywhere(warnOfEndingCa, "CAs known"),
+  onKubernetes(checkKeptKeys, "before trusting CAs"),
+  everywhere(checkMemberData, "membership changes"),
+  everywhere(mentionCutOff, "before restarts"),
+  everywhere(mentionPause, "before restarts"),
+
+  onKubernetes(checkPods, ...AFTER_PLAN),
+  everywhere(members.checkHealth, "second half planned"),
+  everywhere(assertDiskSpace, "first half planned"),
+  everywhere(checkDiskSpace, "second half planned"),
+  everywhere(members.mentionOutage, "second half planned"),
+  everywhere(members.mentionKeptAuthentication, "second half planned"),
+  onKubernetes(mentionOldMembers, "second half planned"),
+  onKubernetes(mentionSpread, "second half planned"),
+  onKubernetes(mentionSparedClaims, "second half planned"),
+  everywhere(mentionFreeSpace, "second half planned"),
+  onHosts(hosts.mentionOutage, "hosts planned"),
+  onHosts(hosts.checkGatewayUser, "hosts planned"),
+  onHosts(hosts.checkUnits, "hosts planned"),
+
+  onKubernetes(findDeleted, "status"),
+  everywhere(findOldSnapshot, "status"),
+  everywhere(checkCertificates, "status", "end"),
+  onKubernetes(findDrift, "status"),
+
+  onKubernetes(whyNoNextPod, "before a stop"),
+  everywhere(whyNoSpace, "before a stop"),
+];

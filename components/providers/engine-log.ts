@@ -6,20 +6,25 @@ import { engineAddress } from "./engine-connection";
 export interface LogLine {
   urn: string;
   message: string;
-  severity: keyof typeof SEVERITIES;
+  severity: "info" | "warning";
   /** Shown only in the resource's row, until the next line. */
   ephemeral: boolean;
 }
 
-/** The method and enum values from Pulumi's engine.proto. See docs/adr/0024-private-parts-of-libraries.md. */
+/** The part of Pulumi's engine.proto that is in use. See docs/adr/0024-private-parts-of-libraries.md. */
 const LOG = "/pulumirpc.Engine/Log";
-const SEVERITIES = { info: 1, warning: 2 };
+const DEFINITIONS = `
+  syntax = "proto3";
+  enum Severity { debug = 0; info = 1; warning = 2; }
+  message LogRequest { Severity severity = 1; string message = 2; string urn = 3; bool ephemeral = 5; }
+`;
 const DEADLINE_MS = 5000;
 
 /** Lines that the engine has not acknowledged yet. They are sent one at a time, because it prints in order of arrival. */
 const waiting: LogLine[] = [];
 let sending: Promise<void> | undefined;
 let client: Grpc.Client | undefined;
+let request: Protobuf.Type | undefined;
 let hasExplained = false;
 
 /** Shows a line to the user. Never fails: if the engine does not accept it, it goes to stderr, which the CLI prints. */
@@ -49,26 +54,26 @@ async function sendWaiting(address: string): Promise<void> {
   }
 }
 
-/** Uses this package's own gRPC client, because the SDK's stubs accept only objects from the SDK's copy of gRPC. */
+/** `pulumi.log` has no engine in a provider process. If given one, it has no deadline, and drops rejected lines silently. */
 async function send(address: string, line: LogLine): Promise<void> {
-  const { Client, credentials } = require("@grpc/grpc-js") as typeof Grpc;
+  const { Client, credentials, Metadata } = require("@grpc/grpc-js") as typeof Grpc;
   // The engine runs on this machine, so ignore any proxy in the environment.
   client ??= new Client(address, credentials.createInsecure(), { "grpc.enable_http_proxy": 0 });
   const engine = client;
+  // The CLI gives each plugin the token of its run, and may refuse calls without it.
+  const metadata = new Metadata();
+  if (process.env.PULUMI_RPC_TOKEN) metadata.set("authorization", `Bearer ${process.env.PULUMI_RPC_TOKEN}`);
   await new Promise<void>((resolve, reject) => {
     const options = { deadline: Date.now() + DEADLINE_MS };
-    engine.makeUnaryRequest(LOG, encode, Boolean, line, options, (error) => (error ? reject(error) : resolve()));
+    engine.makeUnaryRequest(LOG, encode, Boolean, line, metadata, options, (error) =>
+      error ? reject(error) : resolve(),
+    );
   });
 }
 
-/** A LogRequest. Each value follows its tag, which is the field's number times 8, plus 2 for a string. */
-function encode({ severity, message, urn, ephemeral }: LogLine): Buffer {
-  const writer = (require("protobufjs/minimal") as typeof Protobuf).Writer.create();
-  writer.uint32(1 * 8).int32(SEVERITIES[severity]);
-  writer.uint32(2 * 8 + 2).string(message);
-  writer.uint32(3 * 8 + 2).string(urn);
-  writer.uint32(5 * 8).bool(ephemeral);
-  return Buffer.from(writer.finish());
+function encode(line: LogLine): Buffer {
+  request ??= (require("protobufjs") as typeof Protobuf).parse(DEFINITIONS).root.lookupType("LogRequest");
+  return Buffer.from(request.encode(request.fromObject(line)).finish());
 }
 
 /** The CLI shows stderr under the stack, so each line names its resource. Ephemeral lines would pile up, so drop them. */

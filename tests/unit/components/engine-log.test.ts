@@ -2,7 +2,14 @@ import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { Server, ServerCredentials, type ServerUnaryCall, type sendUnaryData, status } from "@grpc/grpc-js";
+import {
+  type Metadata,
+  Server,
+  ServerCredentials,
+  type ServerUnaryCall,
+  type sendUnaryData,
+  status,
+} from "@grpc/grpc-js";
 import { EngineService } from "@pulumi/pulumi/proto/engine_grpc_pb";
 import { type LogRequest, LogSeverity } from "@pulumi/pulumi/proto/engine_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
@@ -27,15 +34,17 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.forceShutdown();
 });
 
+type Answer = (done: sendUnaryData<Empty>, metadata: Metadata) => void;
+
 /** An engine with the SDK's own definition of the service, so that a change of the protocol shows here. */
-async function engine(answer: (done: sendUnaryData<Empty>) => void = (done) => done(null, new Empty())) {
+async function engine(answer: Answer = (done) => done(null, new Empty())) {
   const server = new Server();
   servers.push(server);
   const received: object[] = [];
   server.addService(EngineService, {
-    log({ request }: ServerUnaryCall<LogRequest, Empty>, done: sendUnaryData<Empty>) {
+    log({ request, metadata }: ServerUnaryCall<LogRequest, Empty>, done: sendUnaryData<Empty>) {
       received.push(request.toObject());
-      answer(done);
+      answer(done, metadata);
     },
   });
   const port = await new Promise((resolve) =>
@@ -107,6 +116,32 @@ test.each([
   const { address, received } = await engine();
   expect(await provider([address], before + REPORT, env)).toBe("");
   expect(received).toEqual(RECEIVED);
+});
+
+describe("an engine that requires the token of its run, as with PULUMI_GRPC_AUTH=require", () => {
+  const requiring: Answer = (done, metadata) =>
+    metadata.get("authorization").join() === "Bearer of-this-run"
+      ? done(null, new Empty())
+      : done({ code: status.UNAUTHENTICATED, details: "invalid run token" });
+
+  test("gets every line, and does not count as killed", async () => {
+    const { address, received } = await engine(requiring);
+    const script = `
+      const { mock } = require("node:test");
+      const timer = mock.method(globalThis, "setInterval", () => ({ unref() {} }), { times: 1 });
+      require("./dist/components/providers/engine-connection").endWithEngine();
+      const [look] = timer.mock.calls[0].arguments;
+      Promise.all([look(), look(), look()]).then(() => { ${REPORT} });`;
+    expect(await provider([address], script, { PULUMI_RPC_TOKEN: "of-this-run" })).toBe("");
+    expect(received).toEqual(RECEIVED);
+  });
+
+  test("refuses another token, which stderr does not show with the lines", async () => {
+    const { address } = await engine(requiring);
+    const stderr = await provider([address], REPORT, { PULUMI_RPC_TOKEN: "of-another-run" });
+    expect(stderr).toMatch(/UNAUTHENTICATED.*clients lose access/s);
+    expect(stderr).not.toContain("of-another-run");
+  });
 });
 
 describe("stderr, which the CLI shows, has the plan, the warnings and the reason", () => {

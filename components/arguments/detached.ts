@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { deferredValues, isDeferred } from "./inputs";
+import { deferredValues, isDeferred, isKnown } from "./inputs";
 
 /*
  * Before Pulumi deletes a resource in order to replace it, it deletes every dependent that an unknown value from that
@@ -7,14 +7,6 @@ import { deferredValues, isDeferred } from "./inputs";
  * replaces a workload. So the arguments are stripped of their dependencies, which are added back as `dependsOn`. See
  * docs/adr/0033.
  */
-
-/** Pulumi's SDK has no public way to take an Output apart. */
-interface Internals {
-  isKnown: Promise<boolean>;
-  promise(): Promise<unknown>;
-  allResources(): Promise<Set<pulumi.Resource>>;
-}
-const { unknown } = pulumi as unknown as { unknown: object };
 
 /** Returns the arguments with Outputs that depend on no resource. Secret and unknown Outputs stay that way. */
 export function detached<T>(args: T): T {
@@ -25,14 +17,20 @@ export function detached<T>(args: T): T {
 }
 
 async function contentOf(output: pulumi.Output<unknown>): Promise<unknown> {
-  const parts = output as unknown as Internals;
-  const [isKnown, value, isSecret] = await Promise.all([parts.isKnown, parts.promise(), pulumi.isSecret(output)]);
-  const content = isKnown ? value : unknown;
+  const [known, isSecret] = await Promise.all([isKnown(output), pulumi.isSecret(output)]);
+  const content = known ? await new Promise((resolve) => void output.apply(resolve)) : pulumi.unknown;
   return isSecret ? pulumi.secret(content) : content;
 }
 
 /** The resources that the Outputs in a value come from. */
 export async function originsOf(value: unknown): Promise<pulumi.Resource[]> {
   const all = pulumi.output(deferredValues(value).map(([, each]) => each));
-  return [...(await (all as unknown as Internals).allResources())];
+  const origins = new Set<pulumi.Resource>();
+  // Drop the values first, or a resource among them would count as an origin.
+  await pulumi.runtime.serializeProperty(
+    "origins",
+    all.apply(() => null),
+    origins,
+  );
+  return [...origins];
 }

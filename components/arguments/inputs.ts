@@ -5,6 +5,11 @@ export function isDeferred(value: unknown): boolean {
   return pulumi.Output.isInstance(value) || value instanceof Promise;
 }
 
+/** Whether an Output is known. `apply` cannot tell, because it never runs for an unknown one. */
+export async function isKnown(output: pulumi.Output<unknown>): Promise<boolean> {
+  return (await pulumi.runtime.serializeProperty("isKnown", pulumi.unsecret(output.apply(() => true)))) === true;
+}
+
 /** Maps an input. A plain value is mapped immediately, so that an error has the program's own line in its stack. */
 export function mapInput<T, R>(input: pulumi.Input<T>, map: (value: T) => R): pulumi.Input<R> {
   return isDeferred(input) ? pulumi.output(input).apply((value) => map(value as T)) : map(input as T);

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { ConfigError, hasUnknown, NOT_KNOWN, parseSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { backupClassOf, withBackupClass } from "./fixed-values";
-import { isDeferred } from "./inputs";
+import { isDeferred, isKnown } from "./inputs";
 import type { Args } from "./read-args";
 import { type Variant, withSampleValues } from "./sample-values";
 
@@ -57,11 +57,7 @@ function unknownKeys(args: Args): string[] {
 }
 
 async function withPlaceholders(value: unknown): Promise<unknown> {
-  if (isDeferred(value)) {
-    // Pulumi has no public way to ask this.
-    const { isKnown } = pulumi.output(value) as unknown as { isKnown: Promise<boolean> };
-    return (await isKnown) ? value : NOT_KNOWN;
-  }
+  if (isDeferred(value)) return (await isKnown(pulumi.output(value))) ? value : NOT_KNOWN;
   if (Array.isArray(value)) return Promise.all(value.map(withPlaceholders));
   if (typeof value !== "object" || value === null) return value;
   const fields = Object.entries(value).map(async ([key, inner]) => [key, await withPlaceholders(inner)]);

@@ -21,6 +21,6 @@ function byPackage(providers: pulumi.ProviderResource[]): Record<string, pulumi.
 /** Undefined for anything but a provider. */
 export function packageOf(provider: unknown): string | undefined {
   return pulumi.Resource.isInstance(provider) && !pulumi.Output.isInstance(provider)
-    ? (provider as { getPackage?(): string }).getPackage?.()
+    ? /^pulumi:providers:(.+)/.exec(pulumi.resourceType(provider))?.[1]
     : undefined;
 }

@@ -4,8 +4,7 @@ import { ifPresent } from "./known";
 
 /** Pulumi's SDK has no public way to list the resources that a program has declared. */
 interface Internals {
-  __pulumiType?: string;
-  __childResources?: Set<Internals>;
+  __childResources?: Set<pulumi.Resource>;
 }
 
 /** Types that cannot create anything a pod refers to: this package's components, providers, and some Kubernetes kinds. */
@@ -43,6 +42,8 @@ function createsNoObjects(): boolean {
   return declared !== undefined && [...declared].every(isUnrelated);
 }
 
-function isUnrelated({ __pulumiType: type = "", __childResources: children = new Set() }: Internals): boolean {
+function isUnrelated(resource: pulumi.Resource): boolean {
+  const type = pulumi.resourceType(resource);
+  const { __childResources: children = [] } = resource as Internals;
   return UNRELATED.test(type) && (type.startsWith("etcd:") || [...children].every(isUnrelated));
 }

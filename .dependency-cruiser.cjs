@@ -84,6 +84,7 @@ const MAY_USE = {
   ],
   "engine/adapters": ["config", "manifests", "engine/x509", "engine/adoption"],
   components: ["config", "manifests", "engine", "engine/adapters"],
+  "components/upgrade": ["config", "manifests", "components"],
   "components/state": ["config", "manifests"],
   "components/arguments": ["config", "manifests"],
   "components/options": ["config", "components/state", "components/arguments", "components/resources"],
@@ -158,6 +159,22 @@ const RAW_CALLS = {
   "engine/ports/deleting.ts": ["engine/data/deletion/delete-data.ts"],
 };
 
+/** What knows earlier formats, and the only files that may use it. A new case belongs into `upgrade` if that can handle it. */
+const EARLIER_FORMATS = {
+  "components/upgrade/state.ts": ["providers/base", "resources/own-state", "upgrade/user-data"],
+  "components/upgrade/unrecorded.ts": [
+    ...["base", "identity", "membership", "ownership", "machines/guard"].map((name) => `providers/${name}`),
+    "upgrade/user-data",
+  ],
+  "components/upgrade/aliases.ts": ["resources/kubernetes-resource", "resources/resource-group", "hosts/etcd-hosts"],
+  "components/upgrade/protect.ts": [
+    ...["options/protection", "cluster/certificates", "hosts/declared-tls", "hosts/etcd-hosts"],
+    ...["issuer/etcd-issuer", "issuer/issuer"],
+  ],
+  "components/upgrade/key-triggers.ts": ["certificates/key-trigger"],
+  "components/upgrade/user-data.ts": ["hosts/user-data"],
+};
+
 const MODULES = "^(config|manifests|engine|components|construct|commands|index[.]ts)";
 
 /** Every module of the engine may use `engine/ports` for I/O, and `engine/plan` to describe its steps. */
@@ -171,6 +188,7 @@ function direction([part, uses]) {
       path: MODULES,
       pathNot: [
         `^(${allowed.join("|")})`,
+        ...Object.keys(EARLIER_FORMATS),
         ...(part.startsWith("engine/") ? ["^engine/(ports|plan)/index[.]ts$", ...Object.keys(RAW_CALLS)] : []),
       ],
     },
@@ -205,6 +223,12 @@ module.exports = {
     },
     ...Object.entries(MAY_USE).map(direction),
     ...DOORS.map(door),
+    ...Object.entries(EARLIER_FORMATS).map(([file, users]) => ({
+      name: `only ${users.join(", ")} may use ${file}`,
+      severity: "error",
+      from: { pathNot: users.map((user) => `/${user}[.]ts$`) },
+      to: { path: file },
+    })),
     ...Object.entries(RAW_CALLS).map(([calls, users]) => ({
       name: `only ${users.join(" and ")} may use ${calls}`,
       severity: "error",

@@ -39,6 +39,8 @@ export {
 export { goBoolean, goDuration } from "./go-values";
 export {
   CIPHER_SUITES,
+  DEFAULT_CLIENT,
+  DEFAULT_RESTART,
   DEFAULT_VERSION,
   hostsSchema,
   isDeciding,
@@ -129,6 +131,7 @@ export {
   withKeptQuota,
 } from "./spec";
 export { type StackKeys, stackKeys } from "./stack-keys";
+export { assertReadable, FORMAT } from "./stored-format";
 export { suggestion } from "./suggestion";
 export {
   CDK8S_TERMS,

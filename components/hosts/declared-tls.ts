@@ -14,9 +14,9 @@ import { mapInput } from "../arguments/inputs";
 import type { ReadArgs } from "../arguments/read-args";
 import { OwnCa, type OwnLeaf } from "../certificates/own-ca";
 import { casToKeep } from "../certificates/previous-ca";
-import { keepProtectedCas } from "../certificates/protected-cas";
 import { casOfHosts } from "../certificates/stored-cas";
 import { readLastUpdate } from "../resources/own-state";
+import { keepProtectedCas } from "../upgrade/protect";
 import { signWithGivenCa } from "./given-ca";
 import { handedCa, handedLeaves } from "./handed-pem";
 

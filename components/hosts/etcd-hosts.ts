@@ -8,7 +8,6 @@ import { takeArguments } from "../arguments/origins";
 import { readHosts } from "../arguments/read-hosts";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
 import { componentOptions } from "../options/component-options";
-import { keptChildren, settledMark } from "../options/previously-protected";
 import { protectOf } from "../options/protect-option";
 import { dependingOn } from "../resources/depending-on";
 import { HostRollout, Identity } from "../resources/dynamic";
@@ -17,6 +16,8 @@ import { findOwner } from "../resources/own-state";
 import { declarePrerequisites } from "../resources/prerequisites";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
+import { HOSTS_ALIAS } from "../upgrade/aliases";
+import { keptChildren, settledMark } from "../upgrade/protect";
 import { handedApplications, lastOfHosts } from "./applications";
 import { type ClientSources, clientOf, type EtcdHostsClient } from "./clients";
 import { declarePreviousCas, declareTls, type GivenTls, serverOfOwnCa } from "./declared-tls";
@@ -75,8 +76,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
    * known.
    */
   constructor(name: string, args: Inferring<Given, EtcdHostsArgs>, opts?: pulumi.ComponentResourceOptions) {
-    // The type in releases before 0.1.0.
-    const aliases = [...(opts?.aliases ?? []), { type: "etcd:index:EtcdHost" }];
+    const aliases = [...(opts?.aliases ?? []), HOSTS_ALIAS];
     super("etcd:index:EtcdHosts", name, {}, componentOptions(name, { ...opts, aliases }));
     const { certificates, ca: _, caKey, rootPassword, ...others } = args;
     // The certificates can keep their dependencies, because they only reach HostRollout, which is never replaced.

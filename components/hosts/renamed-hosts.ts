@@ -6,7 +6,6 @@ import { stateIfReadable } from "../resources/own-state";
 import { recordedChildren } from "../resources/recorded-children";
 import { appliesNothing } from "../state/cli-command";
 import { renamedText } from "../state/renamed";
-import { fromWire } from "../state/wire";
 import type { Component } from "./declared-tls";
 
 export const HOST_ROLLOUT = "pulumi-nodejs:dynamic/etcd:HostRollout";
@@ -23,7 +22,7 @@ export async function refuseRename({ name, parent }: Component, wanted: pulumi.I
   if (own.length > 0 || others.length === 0) return;
   const hosts = await ifPresent(pulumi.output(wanted) as pulumi.Output<Hosts>);
   const isWanted = (place: unknown[]): boolean => placesOf(hosts).some((each) => same(each, place));
-  const [previous] = others.find(([, { outputs }]) => placesOf(fromWire(outputs)).some(isWanted)) ?? [];
+  const [previous] = others.find(([, { outputs }]) => placesOf(outputs).some(isWanted)) ?? [];
   if (previous === undefined || appliesNothing()) return;
   const urn = await ifPresent(pulumi.createUrn(name, HOST_ROLLOUT, parent));
   throw runError(withCode("ETCD_NAME_IN_USE", renamedText(previous, urn!)));

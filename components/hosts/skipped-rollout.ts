@@ -7,7 +7,6 @@ import { stateIfReadable } from "../resources/own-state";
 import { appliesNothing, commandLines } from "../state/cli-command";
 import { looksLikeMachine, type Machine } from "../state/machines";
 import { leavesOut } from "../state/targets";
-import { fromWire } from "../state/wire";
 
 type Hosts = Pick<ParsedHosts, "spec" | "access">;
 
@@ -49,7 +48,7 @@ async function machinesIfSkipped(rollout: HostRollout): Promise<Machine[]> {
   const [urn = "", lines] = [await ifPresent(rollout.urn), commandLines()];
   if (lines.length === 0 || !lines.every((args) => leavesOut(args, [urn]))) return [];
   const outputs = (await stateIfReadable())?.[urn]?.outputs ?? {};
-  return (fromWire(outputs).machines ?? []) as Machine[];
+  return (outputs.machines ?? []) as Machine[];
 }
 
 function identityOf({ spec, access }: Hosts, host: string): string {

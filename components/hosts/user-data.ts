@@ -12,8 +12,8 @@ import { ifPresent, knownOf } from "../resources/known";
 import { ownChild } from "../resources/own-child";
 import { readState } from "../resources/own-state";
 import { recordedChildren } from "../resources/recorded-children";
+import { earlierUserData, type UserData } from "../upgrade/user-data";
 import type { Component, DeclaredTls, HandedLeaves } from "./declared-tls";
-import { earlierUserData, type UserData } from "./earlier-user-data";
 
 /* Most clouds replace a machine whose user data changes, so the state keeps each host's first. See docs/adr/0038. */
 
@@ -101,9 +101,9 @@ async function storedUserData(component: pulumi.Resource, host: string): Promise
 
 /** Fails the program if the state cannot be read. */
 export async function requireState(identity: Pick<Identity, "rollCall">): Promise<void> {
-  await readState().catch(async (failure) => {
+  await readState(async (failure) => {
     // Only the real provider sets this output, and a test's mocks need not answer for the state.
-    if ((await ifPresent(identity.rollCall)) === undefined) return;
+    if ((await ifPresent(identity.rollCall)) === undefined) return {};
     throw runError(
       withCode(
         "ETCD_STATE_UNREADABLE",

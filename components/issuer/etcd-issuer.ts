@@ -7,7 +7,6 @@ import { takeArguments } from "../arguments/origins";
 import { type Args, type Reader, readArgs } from "../arguments/read-args";
 import { componentOptions } from "../options/component-options";
 import { unprovenNamespaces } from "../options/namespace-deletion";
-import { settledMark } from "../options/previously-protected";
 import { hasProtectOption } from "../options/protect-option";
 import { declareProtection } from "../options/protection";
 import { withChildAliases } from "../resources/child-aliases";
@@ -18,9 +17,9 @@ import { ObjectParent } from "../resources/object-parent";
 import { stackName } from "../resources/rollout-outputs";
 import { ISSUER_LOSS } from "../state/deletable-namespace";
 import type { IssuerReference } from "../state/outputs";
+import { keepProtectedGenerations, settledMark } from "../upgrade/protect";
 import { declareIssuer, previousGenerationKeeper } from "./issuer";
 import { namespaceOfIssuer } from "./namespace";
-import { keepProtectedGenerations } from "./protected-generations";
 import { noteSharedIssuer } from "./shared";
 
 /**

@@ -7,8 +7,8 @@ import { IssuerUse } from "../resources/guards";
 import { type Dependency, kubernetesResource } from "../resources/kubernetes-resource";
 import { ResourceGroup } from "../resources/resource-group";
 import { IssuerSecret, type IssuerSecretArgs } from "../resources/secrets";
+import { keepProtectedGenerations } from "../upgrade/protect";
 import { findPredecessor } from "./predecessor";
-import { keepProtectedGenerations } from "./protected-generations";
 import type { KeepIssuer } from "./shared";
 
 /** The validated settings of an issuer. */

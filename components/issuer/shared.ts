@@ -2,7 +2,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { type IssuerSpec, issuerName, ownCertificates, type TlsSpec } from "../../config";
 import type { Dependency } from "../resources/kubernetes-resource";
 import type { State } from "../resources/own-state";
-import { fromWire } from "../state/wire";
 
 /** Declares a previous generation of an issuer, unless it is already declared. Returns its objects. */
 export type KeepIssuer = (previous: IssuerSpec) => Dependency[];
@@ -36,7 +35,7 @@ export function keepSharedIssuers(state: State, tls: TlsSpec, namespace: string)
     refs.some((ref) => ref?.kind === issuer.kind && ref.name === issuerName(issuer));
   return Object.entries(state).flatMap(([urn, { type, outputs }]) => {
     if (type !== "pulumi-nodejs:dynamic/etcd:IssuerSecret") return [];
-    const { issuer, stack } = fromWire(outputs) as { issuer: IssuerSpec; stack?: string };
+    const { issuer, stack } = outputs as { issuer: IssuerSpec; stack?: string };
     if (stack === undefined || !isUsed(issuer)) return [];
     const namesakes = sharedIssuers().filter(
       ({ issuer: { name, kind } }) => name === issuer.name && kind === issuer.kind,

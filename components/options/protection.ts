@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Dependency } from "../resources/kubernetes-resource";
 import { ownChild } from "../resources/own-child";
 import { recordedChildren } from "../resources/recorded-children";
-import { keptChildren, PROTECTION, settledMark } from "./previously-protected";
+import { keptChildren, PROTECTION, settledMark } from "../upgrade/protect";
 import { hasProtectOption } from "./protect-option";
 
 interface ProtectionOptions {

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { ConfigError, type EtcdSpec, PULUMI_TERMS, pathName, useTerms } from "../../config";
+import { ConfigError, type EtcdSpec, FORMAT, PULUMI_TERMS, pathName, useTerms } from "../../config";
 import {
   Cluster,
   codeOf,
@@ -15,13 +15,17 @@ import {
 } from "../../engine";
 import type { AlteredObject } from "../state/altered";
 import { appliesNothing } from "../state/cli-command";
-import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
+import { isUnknown, toWire, UNKNOWN, wireName } from "../state/wire";
+import { needsRewrite, REWRITE_NOTE, upgrade } from "../upgrade/state";
+import { dependencyProblem } from "../upgrade/unrecorded";
 import { configureAccess } from "./access";
 import { type Connection, isReconnected, WrongGuess } from "./connection";
 import { mayDeleteUnreachable } from "./delete-unreachable";
 import { logged } from "./engine-log";
 import { EngineReport } from "./report";
 import { Command, type Session } from "./session";
+
+export { isUnknown, UNKNOWN };
 
 /** What a program reads from the state about its Kubernetes objects. */
 export type RecordedState = RecordedObjects & { altered?: AlteredObject[] };
@@ -89,9 +93,6 @@ export interface Methods<I extends CommonInputs, P> {
 /**
  * Wraps `methods` in the dynamic provider interface that Pulumi calls.
  *
- * It also reads state from earlier releases, which used different field names. The first update writes the new names,
- * and changes nothing in the cluster if nothing else differs.
- *
  * @param connect Opens the ports for a resource.
  */
 export function provider<I extends CommonInputs, P>(
@@ -100,10 +101,14 @@ export function provider<I extends CommonInputs, P>(
   command = new Command(),
 ) {
   const open = (inputs: I): P | Promise<P> => connect(inputs, command.sessionOf(inputs));
-  const parse = (state: object) => fromWire(state) as I;
+  const parse = readFields<I>;
   // Pulumi fails on undefined values at any depth. The JSON round trip removes them.
-  const write = (fields: object) => toWire(JSON.parse(JSON.stringify(fields)));
+  const write = (fields: object) => toWire({ ...JSON.parse(JSON.stringify(fields)), format: FORMAT });
   const renamed = (olds: I, news: I) => (methods.replacing ?? []).filter((field) => olds[field] !== news[field]);
+  const vetoOf = (outputs: I, stored: I): Refusal | undefined => {
+    const problem = dependencyProblem(outputs, stored);
+    return problem ? new Refusal([problem]) : methods.veto?.(outputs, stored);
+  };
   const apply = async (olds: Partial<I>, news: I) =>
     write({
       ...news,
@@ -140,7 +145,8 @@ export function provider<I extends CommonInputs, P>(
       // Retry once, so that a short outage does not stop an update halfway.
       const patiently = async (): Promise<object> => (await look().catch(tolerate("unreached"))) ?? look();
       const result = await check(inputs, unknownInputs(wanted), inputs.dryRun === false ? patiently : look);
-      if (inputs.dryRun && isOldForm(olds) && isRollout(inputs)) new EngineReport(inputs.resourceUrn).plan([NEW_FORM]);
+      if (inputs.dryRun && needsRewrite(olds) && isRollout(inputs))
+        new EngineReport(inputs.resourceUrn).plan([REWRITE_NOTE]);
       if (result.failures.length > 0) command.logOf(inputs.resourceUrn)?.fail();
       // Flush the log: the CLI ends this process after a preview's last check, even if lines are still being sent.
       await logged();
@@ -152,7 +158,7 @@ export function provider<I extends CommonInputs, P>(
       const [before, after] = [parse(olds), parse(news)];
       // A `diff` without a prior `check` means that Pulumi is asking what a deletion would replace. `destroy --target`
       // asks too, but there the deletion is intended.
-      const veto = checked.has(after.resourceUrn) ? undefined : methods.veto?.(before, after);
+      const veto = checked.has(after.resourceUrn) ? undefined : vetoOf(before, after);
       if (veto && !appliesNothing()) failWithCode(veto);
       const drifted = checked.has(after.resourceUrn) ? undefined : refreshed.get(before.resourceUrn);
       if (drifted !== undefined) return { changes: drifted };
@@ -163,7 +169,7 @@ export function provider<I extends CommonInputs, P>(
       if (fields.length > 0) return { changes: true, ...(replaces.length > 0 && { replaces }) };
       const hasWork = methods.diff(before, after);
       if (!hasWork) await finish(after);
-      return { changes: hasWork || isOldForm(olds) || isReconnected(before, after) };
+      return { changes: hasWork || needsRewrite(olds) || isReconnected(before, after) };
     },
 
     async create(inputs: object) {
@@ -191,7 +197,9 @@ export function provider<I extends CommonInputs, P>(
     async update(_id: string, olds: object, news: object) {
       const [before, after] = [parse(olds), parse(news)];
       if (!methods.diff(before, after))
-        return { outs: write(isOldForm(olds) ? { ...before, ...after } : { ...before, connection: after.connection }) };
+        return {
+          outs: write(needsRewrite(olds) ? { ...before, ...after } : { ...before, connection: after.connection }),
+        };
       const outs = await logging(after, () => apply(before, after));
       await finish(after);
       return { outs };
@@ -230,8 +238,14 @@ const ONLY_FOR_CHECK = [
   "hasDefaultUser",
 ];
 
-const NEW_FORM =
-  "the update rewrites the state of this cluster's resources in the format of this release; that changes nothing in the cluster";
+/** The stored fields in today's format. */
+export function readFields<I extends CommonInputs>(state: object): I {
+  try {
+    return upgrade(state) as I;
+  } catch (error) {
+    return failWithCode(error as Error);
+  }
+}
 
 /** Rethrows the error in the form that Pulumi should print. Only a bug in this package keeps its stack trace. */
 export function failWithCode(cause: Error): never {
@@ -284,14 +298,6 @@ function notKnownYet(unknown: string[]): string {
 function reasons(error: unknown): string[] {
   const text = failureText(error);
   return error instanceof Refusal || error instanceof ConfigError ? text.split("\n") : [text];
-}
-
-/** Pulumi's placeholder for a value that a preview does not know. */
-export const UNKNOWN = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
-
-/** Whether the value, or any part of it, is unknown in this preview. */
-export function isUnknown(value: unknown): boolean {
-  return value !== undefined && JSON.stringify(value).includes(UNKNOWN);
 }
 
 /** The value, or undefined if a preview does not know it. */

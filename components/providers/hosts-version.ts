@@ -28,8 +28,7 @@ async function firstVersion(
 ): Promise<string> {
   const isInDoubt = last ? last.version !== spec.version : typeof access.adopt === "string";
   if (!isInDoubt) return spec.version;
-  // The first release stored its default version regardless of the binary, so query the members. Other checks report
-  // hosts that do not respond.
+  // The binary need not be the stored version, so query the members. Other checks report hosts that do not respond.
   const known = last ?? spec;
   return (await reportedVersion(new Cluster(ports, known)).catch(tolerate("no-answer", "other"))) ?? known.version;
 }

@@ -77,7 +77,7 @@ interface HostsInputs extends AwaitingInputs, VersionInputs, UserInputs, PeerInp
   near?: string[];
   /** The last value of `discardData` that was used. */
   discarded?: string;
-  /** Whether the supplied certificates have never been renewed. Absent in the state of earlier releases. */
+  /** Whether the supplied certificates have never been renewed. */
   hasFirstLeaves?: boolean | undefined;
   /** An output: imminent outages that the last update found and did not prevent. */
   outages?: NearOutages;

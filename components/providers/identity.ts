@@ -29,6 +29,7 @@ import {
 import { fullName, ownerText } from "../../manifests";
 import { CLUSTER_LOSS } from "../state/deletable-namespace";
 import { renamedText } from "../state/renamed";
+import { type ScriptEdition, scriptEdition } from "../upgrade/unrecorded";
 import { holder } from "./access";
 import { isReadOnlyPreview } from "./account";
 import { type CommonInputs, ifKnown, isUnknown, type Methods } from "./base";
@@ -38,9 +39,9 @@ import { assertUnmoved } from "./moved";
 import { assertNamespaceStays } from "./namespace-deletion";
 import type { ProviderPorts } from "./ports";
 import { checkRoute, claimPlace, type Preflight, reviewWorkload } from "./preflight";
-import { namespaceRefusal, oldDependenciesRefusal } from "./replacements";
+import { namespaceRefusal } from "./replacements";
 
-interface IdentityInputs extends CommonInputs, Preflight, Corrections {
+interface IdentityInputs extends CommonInputs, Preflight, Corrections, ScriptEdition {
   /** Organization, project and stack: the human-readable name of the owner. */
   stack: string;
   /** Where the cluster runs. Absent on hosts, where HostRollout checks the owner itself. */
@@ -71,10 +72,6 @@ interface IdentityInputs extends CommonInputs, Preflight, Corrections {
   backupSize?: string;
   /** On hosts: see `unchosenAdmission`. */
   unchosen?: ConfigProblem[] | undefined;
-  /** On hosts: the default of `rollCall`. False for stacks of earlier releases, whose user data must not change. */
-  rollCall?: boolean;
-  /** On hosts: see `installScript`. Absent for stacks of 0.3.0 and earlier, for the same reason. */
-  enablesFirst?: true;
   /**
    * Set by `check` in a read-only preview. An update never sets it, so Pulumi rejects a plan saved by such a preview
    * before changing anything.
@@ -100,7 +97,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const ownerId = olds.ownerId ?? (dryRun ? undefined : randomUUID());
     const kept = ownerId === undefined ? {} : { ownerId };
     if (news.unchosen && olds.ownerId === undefined) throw new Refusal(news.unchosen.map(withoutCode));
-    if (!place) return { ...kept, ...scriptDefaults(olds) };
+    if (!place) return { ...kept, ...scriptEdition(olds) };
     if (!ports) return kept;
     await assertNamespaceStays({
       stack,
@@ -177,10 +174,8 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     };
   },
 
-  veto({ place }, stored) {
-    if (place && isUnknown(stored.place)) return oldDependenciesRefusal(place.name);
-    return isUnknown(stored.replacesNamespace) ? namespaceRefusal(stored.place!.namespace, CLUSTER_LOSS) : undefined;
-  },
+  veto: (_outputs, { replacesNamespace, place }) =>
+    isUnknown(replacesNamespace) ? namespaceRefusal(place!.namespace, CLUSTER_LOSS) : undefined,
 
   needsApply: ({ reclaims, shares, remakesBackupClaim, seeded }) =>
     Boolean(reclaims || shares || remakesBackupClaim || seeded),
@@ -220,11 +215,6 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     news.reclaims === true ||
     news.adopts === true,
 };
-
-/** Only a new stack gets the newest install scripts, because a change of user data may replace machines. */
-function scriptDefaults({ ownerId, rollCall = false, enablesFirst }: Partial<IdentityInputs>): Partial<IdentityInputs> {
-  return ownerId === undefined ? { rollCall: true, enablesFirst: true } : { rollCall, enablesFirst };
-}
 
 async function existingOf(
   ports: ProviderPorts,

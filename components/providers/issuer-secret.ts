@@ -20,10 +20,10 @@ import { type HeldSecret, secretMethods } from "./held-secret";
 import { assertNamespaceStays } from "./namespace-deletion";
 import type { ProviderPorts } from "./ports";
 import { checkRoute, type Preflight } from "./preflight";
-import { namespaceRefusal, oldDependenciesRefusal } from "./replacements";
+import { namespaceRefusal } from "./replacements";
 import type { Route } from "./route";
 
-/** How the issuer's previous generation reached Kubernetes. State from earlier releases has only the connection. */
+/** How the issuer's previous generation reached Kubernetes. `connection` is only set if it has no `route`. */
 export interface FormerRoute extends Pick<Preflight, "route"> {
   secretName: string;
   connection?: Connection | undefined;
@@ -107,10 +107,8 @@ export const issuerSecret = secretMethods<IssuerInputs>({
     return { ...route, existing, failedWrites, replaces, ...(drift.length > 0 && { drift }) };
   },
 
-  veto({ issuer, stack }, stored) {
-    if (stack !== undefined && isUnknown(stored.issuer)) return oldDependenciesRefusal(issuer.name);
-    return isUnknown(stored.replacesNamespace) ? namespaceRefusal(stored.namespace, ISSUER_LOSS) : undefined;
-  },
+  veto: (_outputs, { replacesNamespace, namespace }) =>
+    isUnknown(replacesNamespace) ? namespaceRefusal(namespace, ISSUER_LOSS) : undefined,
 
   inputsWithoutPlan: ({ existing }) => ({ existing }),
 

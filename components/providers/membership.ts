@@ -1,4 +1,4 @@
-import { codedProblem, type EtcdSpec, type LeafAlias, maintainsUsers, same } from "../../config";
+import { type EtcdSpec, type LeafAlias, maintainsUsers, same } from "../../config";
 import {
   Cluster,
   type ComingRenewals,
@@ -18,6 +18,7 @@ import {
 } from "../../engine";
 import { nearOutagesOutput } from "../state/near-outages";
 import type { NearOutages } from "../state/outputs";
+import { UNMARKED_MIGRATION } from "../upgrade/unrecorded";
 import { configProtectsMigration, holder } from "./access";
 import type { CommonInputs } from "./base";
 import { deleteMarks, mark, readMarks } from "./migration-marks";
@@ -34,7 +35,7 @@ interface MembershipInputs extends CommonInputs {
   rolloutCompletedAt: string;
   /** Set by `check`: how the cluster has drifted from an unchanged spec. */
   drift?: string[];
-  /** Identifies this instance of the resource during a migration. Absent in the state of earlier releases. */
+  /** Identifies this instance of the resource during a migration. */
   instance?: string;
   /** The certificates whose files the program has copied with `client().files()`. */
   copied?: LeafAlias[];
@@ -108,17 +109,7 @@ export const membership: KubeMethods<MembershipInputs> = {
     if (!(await isMigrating(ports, spec))) return;
     const marks = await readMarks(ports, spec);
     if (marks?.membership !== undefined && marks.membership !== instance) return;
-    // In state from earlier releases, no protected resource is deleted before this one, so enforce `protect` here.
-    if (!marks && configProtectsMigration())
-      throw new Refusal([
-        codedProblem(
-          "ETCD_MIGRATION_BLOCKED",
-          "protect",
-          true,
-          "the migration is protected",
-          "To abort it, set this to false",
-        ),
-      ]);
+    if (!marks && configProtectsMigration()) throw new Refusal([UNMARKED_MIGRATION]);
     await leaveMigration(ports, spec, holder);
   },
 

@@ -1,13 +1,14 @@
 import { CodedError, type EtcdSpec } from "../../config";
 import { isOurs } from "../../engine";
 import { fullName, OWNER } from "../../manifests";
+import { isOwnerByName } from "../upgrade/unrecorded";
 import type { CommonInputs, Methods } from "./base";
 import type { ProviderPorts } from "./ports";
 
 type Place = Pick<EtcdSpec, "name" | "namespace" | "workload">;
 
 interface Owned extends CommonInputs {
-  /** The owner annotation that this stack writes. Absent in the state of Membership from 0.7.0 and earlier. */
+  /** The owner annotation that this stack writes. */
   owner?: string;
 }
 
@@ -23,8 +24,7 @@ export async function assertStillOwner(
   const workload = await ports.kube.workload(place as EtcdSpec);
   if (!workload) return;
   const live = workload.annotations[OWNER];
-  const [, stack, project] = /^urn:pulumi:(.*?)::(.*?)::/.exec(resourceUrn) ?? [];
-  if (live && (owner ? isOurs(live, { owner }) : live.split(" ")[0]!.endsWith(`/${project}/${stack}`))) return;
+  if (live && (owner ? isOurs(live, { owner }) : isOwnerByName(live, resourceUrn))) return;
   const component = resourceUrn.replace(/\$pulumi-nodejs:dynamic\/etcd:\w+::/, "::");
   const renamed = owner ? "" : " If you have only renamed this stack, run pulumi up first.";
   throw new CodedError(

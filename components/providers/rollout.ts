@@ -33,7 +33,6 @@ import { isReconnected } from "./connection";
 import { type LastRun, lastRun } from "./last-run";
 import type { ProviderPorts } from "./ports";
 import type { KubeMethods } from "./read-only";
-import { oldDependenciesRefusal } from "./replacements";
 import type { Session } from "./session";
 import { awaitValidity } from "./validity";
 
@@ -111,11 +110,6 @@ export const rollout: KubeMethods<RolloutInputs> = {
   },
 
   diff: differs,
-
-  // Covers state from an earlier release in which a failed update rewrote only the first resources. If the owner is
-  // unknown too, the cause is Identity, on which both depend.
-  veto: ({ spec }, stored) =>
-    isUnknown(stored.spec) && !isUnknown(stored.owner) ? oldDependenciesRefusal(spec.name) : undefined,
 
   recall: (outputs, { previewsRestarts }) => (previewsRestarts ? [lastRun(outputs) ?? []].flat() : []),
 

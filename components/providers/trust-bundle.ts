@@ -45,7 +45,7 @@ interface TrustInputs extends AwaitingInputs {
   unfinished?: boolean;
   /** Whether `settled` was computed while an issuer could not be queried, so that it keeps every CA. */
   isProvisional?: boolean | undefined;
-  /** Identifies this instance of the resource. Absent in the state of earlier releases. */
+  /** Identifies this instance of the resource. */
   instance?: string;
   /** Outputs, as in `TrustOutcome`. `settled` is the stored name of `finalCas`. */
   caBundle?: string;

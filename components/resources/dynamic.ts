@@ -56,7 +56,6 @@ export class Identity extends FirstResource {
       // Never an input: in an update, Pulumi would put that in the place of an absent output.
       defaultQuota: undefined,
       rollCall: undefined,
-      enablesFirst: undefined,
       stop: undefined,
       otherOwner: undefined,
       contested: undefined,
@@ -100,10 +99,6 @@ export class Identity extends FirstResource {
 
   get rollCall(): pulumi.Output<boolean | undefined> {
     return this.output("rollCall");
-  }
-
-  get enablesFirst(): Promise<boolean | undefined> {
-    return ifPresent(this.output<boolean>("enablesFirst"));
   }
 
   /** The value of the workload's owner annotation. */
@@ -252,7 +247,6 @@ export class Membership extends EtcdDynamicResource {
   declare readonly endpoints: pulumi.Output<string[]>;
   declare readonly members: pulumi.Output<Member[]>;
   declare readonly clientSecretName: pulumi.Output<string | undefined>;
-  /** Absent in the state of earlier releases. */
   declare readonly trustHoldsUntil: pulumi.Output<string | undefined>;
   declare readonly trust: pulumi.Output<string[] | undefined>;
   declare readonly lastBackup: pulumi.Output<string | undefined>;

@@ -5,6 +5,7 @@ import { type KubeObject, neverPruned, objectKey, PATCH_FIELD_MANAGER } from "..
 import type { ClusterArgs, Guard } from "../arguments/cluster-args";
 import { afterOrigins } from "../arguments/origins";
 import type { ExistingObject, ExistingObjects } from "../providers";
+import { withObjectAliases } from "../upgrade/aliases";
 import { changedByAdmission } from "./admitted";
 import { ifPresent } from "./known";
 import { noteComingChild } from "./object-parent";
@@ -37,14 +38,7 @@ export function declareObject(
   guard?: (...args: [...Parameters<Guard>, urn: pulumi.Output<string>]) => KubeObject,
 ): ComingObject {
   const outline = render(cluster.withPlaceholders);
-  // Releases before 0.1.0 named the resource like its Kubernetes object.
-  const previousName = outline.metadata.name;
-  const previous = (opts.aliases ?? []) as pulumi.Alias[];
-  const renamed =
-    previousName === name
-      ? []
-      : (previous.length > 0 ? previous : [{}]).map((alias) => ({ ...alias, name: previousName }));
-  const aliases = [...previous, ...renamed];
+  const aliases = withObjectAliases(name, outline.metadata.name, opts.aliases as pulumi.Alias[] | undefined);
   const guarded: Guard | undefined =
     guard && ((object, spec) => guard(object, spec, pulumi.createUrn(name, typeOf(outline), opts.parent)));
   const object = cluster.object((spec) => neverPruned(render(spec)), guarded);

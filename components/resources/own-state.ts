@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import { keyName, withCode, wrapWarning } from "../../config";
+import { CodedError, keyName, withCode, wrapWarning } from "../../config";
 import { runError } from "../arguments/run-error";
-import { fromWire } from "../state/wire";
+import { upgrade } from "../upgrade/state";
 import { ifPresent } from "./known";
 import { stackName } from "./rollout-outputs";
 
 type Fields = Record<string, unknown>;
 
-/** The resources of the stack, by URN. */
+/** The resources of the stack, by URN. The outputs of this package's dynamic resources have passed through `upgrade`. */
 export type State = Record<string, { type: string; outputs: Fields }>;
 
 /**
@@ -20,9 +20,9 @@ export async function findInState(type: string, matches: (outputs: Fields) => bo
 
 /** The dynamic resources of a type. */
 export async function findAllInState<Outputs>(type: string): Promise<{ urn: string; outputs: Outputs }[]> {
-  return Object.entries(await readState().catch(warnOfRenames))
+  return Object.entries(await readState(warnOfRenames))
     .filter(([, each]) => each.type === `pulumi-nodejs:dynamic/etcd:${type}`)
-    .map(([urn, { outputs }]) => ({ urn, outputs: fromWire(outputs) as Outputs }));
+    .map(([urn, { outputs }]) => ({ urn, outputs: outputs as Outputs }));
 }
 
 /** The URN of the Identity for `owner`, which is an ID or the full value of the owner annotation. */
@@ -43,7 +43,7 @@ export async function readLastUpdate(
   { name, parent }: { name: string; parent: pulumi.Resource },
   owner: pulumi.Output<string>,
 ): Promise<LastUpdate | undefined> {
-  const state = await readState().catch((failure) => {
+  const state = await readState((failure) => {
     throw runError(
       withCode(
         "ETCD_STATE_UNREADABLE",
@@ -55,27 +55,41 @@ export async function readLastUpdate(
   const [own, by] = await Promise.all([ifPresent(pulumi.createUrn(name, type, parent)), ifPresent(owner)]);
   const idOf = (text: unknown): string | undefined => String(text).split(" ").at(-1);
   const isOwned = (urn: string): boolean =>
-    by !== undefined && state[urn]!.type === type && idOf(fromWire(state[urn]!.outputs).owner) === idOf(by);
+    by !== undefined && state[urn]!.type === type && idOf(state[urn]!.outputs.owner) === idOf(by);
   const urn = own !== undefined && own in state ? own : Object.keys(state).find(isOwned);
-  return urn === undefined ? undefined : { urn, outputs: fromWire(state[urn]!.outputs), state };
+  return urn === undefined ? undefined : { urn, outputs: state[urn]!.outputs, state };
 }
 
 /** Each run reads the state once, at its start. With the Automation API, several runs share one process. */
 const states = new WeakMap<object, Promise<State | undefined>>();
 
-function stateOfRun(): Promise<State | undefined> {
+function stateOfRun<T>(ifUnreadable: (failure: unknown) => T | Promise<T>): Promise<State | T | undefined> {
   const run = pulumi.runtime.getStackResource();
-  const state = (run && states.get(run)) ?? loadState();
+  const state = (run && states.get(run)) ?? loadState().then((stored) => stored && upgraded(stored));
   if (run) states.set(run, state);
-  return state;
+  // No caller may go on with the state of a later release.
+  return state.catch((failure) =>
+    pulumi.RunError.isInstance(failure) ? Promise.reject(failure) : ifUnreadable(failure),
+  );
 }
 
 export function stateIfReadable(): Promise<State | undefined> {
-  return stateOfRun().catch(() => undefined);
+  return stateOfRun(() => undefined);
 }
 
-export async function readState(): Promise<State> {
-  return (await stateOfRun()) ?? {};
+export async function readState(ifUnreadable: (failure: unknown) => Promise<State>): Promise<State> {
+  return (await stateOfRun(ifUnreadable)) ?? {};
+}
+
+function upgraded(stored: State): State {
+  const state = { ...stored };
+  try {
+    for (const [urn, { type, outputs }] of Object.entries(stored))
+      if (type.startsWith("pulumi-nodejs:dynamic/etcd:")) state[urn] = { type, outputs: upgrade(outputs) };
+  } catch (error) {
+    throw error instanceof CodedError ? runError(withCode(error.failureCode, error.message)) : error;
+  }
+  return state;
 }
 
 /** Undefined with Pulumi's mocks. */

@@ -1,5 +1,4 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { fromWire } from "../state/wire";
 import { stateIfReadable } from "./own-state";
 import { urnsOf } from "./urns";
 
@@ -28,6 +27,6 @@ export async function recordedChildrenBySuffix<Outputs>(
   });
   return Object.entries(state).flatMap(([urn, { outputs }]): [string, Outputs][] => {
     const stem = stems.find((each) => urn.startsWith(each) && suffix.test(urn.slice(each.length)));
-    return stem === undefined ? [] : [[urn.slice(stem.length), fromWire(outputs) as Outputs]];
+    return stem === undefined ? [] : [[urn.slice(stem.length), outputs as Outputs]];
   });
 }

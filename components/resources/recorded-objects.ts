@@ -2,7 +2,6 @@ import type { AddedMetadata } from "../../config";
 import { fullName } from "../../manifests";
 import type { RecordedState } from "../providers";
 import { alteredObject } from "../state/altered";
-import { fromWire } from "../state/wire";
 import { type State, stateIfReadable } from "./own-state";
 
 interface ObjectOutputs {
@@ -31,5 +30,5 @@ export async function recordedObjects(): Promise<RecordedState | undefined> {
 
 function kubernetesClusters(state: State): Set<string | undefined> {
   const first = Object.values(state).filter(({ type }) => /dynamic\/etcd:(Identity|IssuerSecret)$/.test(type));
-  return new Set(first.map(({ outputs }) => (fromWire(outputs).connection as { kubeSystem?: string })?.kubeSystem));
+  return new Set(first.map(({ outputs }) => (outputs.connection as { kubeSystem?: string })?.kubeSystem));
 }

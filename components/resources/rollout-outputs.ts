@@ -26,7 +26,7 @@ export function lastOperation(rollout: RolloutOutputs): pulumi.Output<LastOperat
     durationMs: rollout.durationMs,
     completedAt: rollout.completedAt,
     restarts: rollout.restarts,
-    // State from an earlier release lacks this field. A preview would treat it as unknown, and show a change.
+    // If the field is absent, a preview would treat it as unknown, and show a change.
     __timeline: knownOf(rollout.__timeline).then(({ value }) => value),
   });
 }

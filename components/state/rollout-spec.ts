@@ -2,8 +2,8 @@ import type { EtcdSpec, TlsSpec } from "../../config";
 import { type PodDefaults, withHeldServer, withRevocations } from "../../manifests";
 
 /**
- * Rollout's `spec`, plus the defaults that the members' pod template uses. They are not a separate output: state from
- * an earlier release would lack it, so a preview would treat it as unknown and show a change to the workload.
+ * Rollout's `spec`, plus the defaults that the members' pod template uses. They are not a separate output, because
+ * a preview treats an absent output as unknown, and would show a change to the workload.
  */
 export type RolloutSpec = EtcdSpec & {
   podDefaults?: PodDefaults | undefined;

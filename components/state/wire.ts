@@ -37,15 +37,18 @@ export function toWire(fields: object): Record<string, unknown> {
   return Object.fromEntries(Object.entries(fields).map(([field, value]) => [wireName(field), value]));
 }
 
-/** Renames fields from Pulumi's state, and removes those that Pulumi itself adds. */
+/** Renames fields from Pulumi's state, and removes the format and those that Pulumi itself adds. Use `upgrade`. */
 export function fromWire(state: object): Record<string, unknown> {
-  const fields = Object.entries(state).filter(([key]) => key !== "__provider" && key !== "__defaults");
+  const fields = Object.entries(state).filter(([key]) => !["__provider", "__defaults", "__format"].includes(key));
   return Object.fromEntries(
     fields.map(([key, value]) => [key.startsWith(PREFIX) ? key.slice(PREFIX.length) : key, value]),
   );
 }
 
-/** Whether an earlier release wrote the state. Earlier releases had no hidden fields. */
-export function isOldForm(state: object): boolean {
-  return "resourceUrn" in state;
+/** Pulumi's placeholder for a value that a preview does not know. */
+export const UNKNOWN = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
+
+/** Whether the value, or any part of it, is unknown in this preview. */
+export function isUnknown(value: unknown): boolean {
+  return value !== undefined && JSON.stringify(value).includes(UNKNOWN);
 }

@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from "node:util";
-import { DEFAULT_CLIENT, DEFAULT_RESTART } from "../input";
 import { joinPath } from "../problems";
 import { comparableJson } from "../same";
 import type { EtcdSpec } from "../types";
@@ -14,16 +13,8 @@ export function diffSpecs(old: EtcdSpec, next: EtcdSpec): FieldChange[] {
   return diffValues(comparable(old), comparable(next), "");
 }
 
-/** The spec as plain JSON, with defaults for settings that a spec from an older release lacks. */
 function comparable({ restartToken: _, ...spec }: EtcdSpec): unknown {
-  const {
-    client = DEFAULT_CLIENT,
-    trustedCAs = [],
-    cipherSuites = [],
-    restartPolicy = DEFAULT_RESTART,
-  } = spec.tls ?? {};
-  const tls = spec.tls && { ...spec.tls, client, trustedCAs, cipherSuites, restartPolicy };
-  return comparableJson({ ...spec, tls });
+  return comparableJson(spec);
 }
 
 function diffValues(old: unknown, next: unknown, path: string): FieldChange[] {

@@ -35,7 +35,7 @@ export async function findDeletionCandidates(
   const deletable = state.entries.filter(isDeletable);
   const dependencies =
     state.entries.find(({ urn }) => withoutStack(urn) === withoutStack(olds.resourceUrn))?.dependencies ?? [];
-  // The state of an earlier release has no list of machines.
+  // Without a list of machines, any dependency may be one.
   const unlisted = olds.machines
     ? []
     : deletable.filter((entry) => dependencies.includes(entry.urn) && !isAmong(entry, news.machines));

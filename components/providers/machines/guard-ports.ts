@@ -1,7 +1,7 @@
 import { lookup } from "node:dns";
 import { openHosts } from "../../../engine/adapters";
 import { exportState } from "../../state/exported";
-import { fromWire } from "../../state/wire";
+import { readFields } from "../base";
 import { engineAddress } from "../engine-connection";
 import type { GuardPorts } from "./inputs";
 
@@ -10,7 +10,7 @@ export const guardPorts: GuardPorts = {
     const [stack, id] = owner.split(" ");
     const state = engineAddress() ? await exportState(stack!) : undefined;
     // The CLI may have found a stack of that name in another backend.
-    return state?.entries.some(({ outputs = {} }) => fromWire(outputs).ownerId === id) ? state : undefined;
+    return state?.entries.some(({ outputs = {} }) => readFields(outputs).ownerId === id) ? state : undefined;
   },
 
   resolve: (name) =>

@@ -2,8 +2,9 @@ import type { CodedProblem } from "../../../config";
 import { ANY_FAILURE, failureText, Refusal, tolerate } from "../../../engine";
 import { appliesNothing } from "../../state/cli-command";
 import { markerOf } from "../../state/machines";
-import { fromWire, toWire } from "../../state/wire";
-import { type CheckResult, failWithCode, isUnknown, type provider } from "../base";
+import { toWire } from "../../state/wire";
+import { dependsOnArgument } from "../../upgrade/unrecorded";
+import { type CheckResult, failWithCode, isUnknown, type provider, readFields } from "../base";
 import { logged } from "../engine-log";
 import { EngineReport } from "../report";
 import { deletableMachines, findDeletionCandidates } from "./deletion-candidates";
@@ -20,6 +21,8 @@ import { DeletionVeto } from "./veto";
 import { replacementWarning } from "./warning";
 
 type Provider = ReturnType<typeof provider>;
+
+const parse = readFields<GuardedInputs>;
 
 /** Wraps HostRollout's provider to keep Pulumi from deleting machines that the cluster needs. See docs/adr/0035. */
 export function guardingMachines(inner: Provider, guardPorts: GuardPorts): Provider {
@@ -52,8 +55,7 @@ export function guardingMachines(inner: Provider, guardPorts: GuardPorts): Provi
       const [last, stored] = [parse(before), parse(after)];
       if (checked.has(stored.resourceUrn) || !last.spec?.hosts) return inner.diff(id, before, after);
       const machines = stored.machines?.filter((_, index) => isUnknown(stored[markerOf(index, last.spec.replicas)]));
-      // In state from release 0.4.0 or earlier, the spec has the dependencies of all arguments.
-      const isAsked = Boolean(machines?.length) || (isUnknown(stored.spec) && !isUnknown(stored.owner));
+      const isAsked = Boolean(machines?.length) || dependsOnArgument(stored);
       const refusal = isAsked && !appliesNothing() && (await veto.refusal(last, machines ?? []));
       return refusal ? failWithCode(refusal) : inner.diff(id, before, after);
     },
@@ -80,7 +82,7 @@ async function judge(result: CheckResult, deletions: PendingDeletions, guardPort
     return { ...result, failures: [...failuresOf(first ? [first] : []), ...result.failures] };
   }
   if (pending.length + dropped.length === 0) return result;
-  const discards = fromWire(result.inputs).discarded !== olds.discarded;
+  const discards = parse(result.inputs).discarded !== olds.discarded;
   // If a host does not respond yet, a preview leaves the decision to the update.
   const empty = (await emptyHosts(deletions, guardPorts)) ?? (news.dryRun ? [] : namesOf(news.spec));
   const lost = emptyProblems(deletions, empty, discards);
@@ -104,8 +106,4 @@ async function emptyHosts({ news }: PendingDeletions, guardPorts: GuardPorts): P
 
 function failuresOf(problems: CodedProblem[]): CheckResult["failures"] {
   return problems.map((problem) => ({ property: "", reason: failureText(new Refusal([problem])) }));
-}
-
-function parse(fields: object): GuardedInputs {
-  return fromWire(fields) as GuardedInputs;
 }

@@ -1,6 +1,6 @@
 import { certificateSecret, leafSecret, rollout, trustBundle } from "../../../components/providers";
 import { toWire } from "../../../components/state/wire";
-import { trustBundleName } from "../../../config";
+import { FORMAT, trustBundleName } from "../../../config";
 import type { Ports } from "../../../engine";
 import { OWNER, Scenario, tlsSpec } from "../../simulation/world";
 
@@ -87,11 +87,17 @@ describe("after a replacement (--replace, state taint) Pulumi deletes the old in
 test("a refresh removes Rollout from the state only if nothing of the cluster exists", () =>
   inCluster(async ({ world }) => {
     const props = { resourceUrn, spec, owner: OWNER };
-    expect(await rollout.read("data/db", props)).toEqual({ id: "data/db", props: toWire(props) });
+    expect(await rollout.read("data/db", props)).toEqual({
+      id: "data/db",
+      props: toWire({ ...props, format: FORMAT }),
+    });
     world.workload = undefined;
     const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data-db-1" } };
     world.surroundings.set("PersistentVolumeClaim/data-db-1", claim);
-    expect(await rollout.read("data/db", props)).toEqual({ id: "data/db", props: toWire(props) });
+    expect(await rollout.read("data/db", props)).toEqual({
+      id: "data/db",
+      props: toWire({ ...props, format: FORMAT }),
+    });
     world.surroundings.clear();
     expect(await rollout.read("data/db", props)).toEqual({ id: "", props: {} });
   }));

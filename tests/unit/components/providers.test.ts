@@ -3,7 +3,7 @@ import { copiedSecret, leafSecret, membership, rollout, trustBundle } from "../.
 import { provider } from "../../../components/providers/base";
 import { endWithEngine } from "../../../components/providers/engine-connection";
 import { fromWire, toWire } from "../../../components/state/wire";
-import { parseSpec, same } from "../../../config";
+import { FORMAT, parseSpec, same } from "../../../config";
 import { Refusal } from "../../../engine";
 
 const TLS = { issuerRef: { kind: "ClusterIssuer", name: "ca-a" } };
@@ -109,7 +109,7 @@ test("outputs have no undefined values, on which Pulumi fails", async () => {
     ...methods,
     apply: async () => ({ a: undefined, b: { c: undefined } }),
   });
-  expect((await create(common)).outs).toStrictEqual({ ...toWire(common), __b: {} });
+  expect((await create(common)).outs).toStrictEqual({ ...toWire(common), __b: {}, __format: FORMAT });
 });
 
 describe("check", () => {

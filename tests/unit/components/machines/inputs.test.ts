@@ -93,7 +93,8 @@ describe("an update that leaves HostRollout out", () => {
     ["leaves the decision to HostRollout if that runs", "new", [], false],
   ])("with the same address, %s", async (_, id, flags, fails) => {
     const machine = { urn: urnOf("vm", "cloud:index:Server"), hosts: ["etcd-0"] };
-    const outputs = { rollout: { type: "", outputs: { __machines: [{ ...machine, id: "old" }] } } };
+    const type = "pulumi-nodejs:dynamic/etcd:HostRollout";
+    const outputs = { rollout: { type, outputs: { __machines: [{ ...machine, id: "old" }] } } };
     await pulumi.runtime.setMocks({ newResource: () => ({ id, state: {} }), call: () => ({ outputs }) });
     jest.mocked(commandLines).mockReturnValueOnce([["up", ...flags]]);
     const rollout = { spec: pulumi.output(spec), access: pulumi.output(access), urn: pulumi.output("rollout") };

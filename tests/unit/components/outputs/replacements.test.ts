@@ -13,7 +13,9 @@ const STORED = {
 /** As Pulumi asks before it deletes another resource: without a check. */
 function ask(kind: keyof typeof STORED, changes: object) {
   const providers = kubernetesProviders(() => Promise.reject(new Error("a diff needs no cluster")));
-  return providers[kind].diff("id", toWire(STORED[kind]), toWire({ ...STORED[kind], ...changes }));
+  const type = `pulumi-nodejs:dynamic/etcd:${kind[0]!.toUpperCase()}${kind.slice(1)}`;
+  const stored = { ...STORED[kind], resourceUrn: `urn:pulumi:dev::shop::etcd:index:EtcdCluster$${type}::db` };
+  return providers[kind].diff("id", toWire(stored), toWire({ ...stored, ...changes }));
 }
 
 test.each([

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { earlierUserData } from "../../../../components/hosts/earlier-user-data";
 import { refuseRename } from "../../../../components/hosts/renamed-hosts";
 import { requireState } from "../../../../components/hosts/user-data";
 import { exportState } from "../../../../components/state/exported";
 import { toWire } from "../../../../components/state/wire";
+import { earlierUserData } from "../../../../components/upgrade/user-data";
 import { parseHosts } from "../../../../config";
 import { IDENTITY, ROLLOUT, urnOf } from "./stack";
 

@@ -36,16 +36,6 @@ describe("diff", () => {
     expect(changes.map(({ path }) => path)).toEqual(["extraEnv"]);
   });
 
-  test("uses the defaults for TLS settings that the spec of an older release does not have", () => {
-    const next = spec({ tls: { issuerRef } });
-    const { issuerRef: ref, certificates, peer } = next.tls!;
-    const older = { ...next, tls: { issuerRef: ref, certificates, peer } } as EtcdSpec;
-    expect(diffSpecs(older, next)).toEqual([]);
-    expect(diffSpecs(older, spec({ tls: { issuerRef, client: { auth: "none" } } }))).toEqual([
-      { path: "tls.client.auth", old: "required", new: "none" },
-    ]);
-  });
-
   test("leaves out the restart token, which is derived from other fields", () => {
     const always = (rotate?: string) =>
       spec({ tls: { issuerRef, restartPolicy: "Always", ...(rotate && { rotate }) } });

@@ -2,15 +2,16 @@ import type * as pulumi from "@pulumi/pulumi";
 import { type EtcdSpec, withCode } from "../../config";
 import { cloudInit, cloudInitsIn, installScript, installScriptsIn, smallCloudInit } from "../../manifests";
 import { runError } from "../arguments/run-error";
+import type { HandedLeaves } from "../hosts/declared-tls";
+import { HOST_ROLLOUT } from "../hosts/renamed-hosts";
 import { stateIfReadable } from "../resources/own-state";
 import { recordedChildren } from "../resources/recorded-children";
 import { stackName } from "../resources/rollout-outputs";
 import { appliesNothing } from "../state/cli-command";
 import { exportState } from "../state/exported";
 import { partsOf } from "../state/machines";
-import { fromWire } from "../state/wire";
-import type { HandedLeaves } from "./declared-tls";
-import { HOST_ROLLOUT } from "./renamed-hosts";
+import { upgrade } from "./state";
+import type { ScriptEdition } from "./unrecorded";
 
 /* Releases up to 0.7.0 rendered user data in every run. This finds out what their last run gave to the machines. */
 
@@ -32,10 +33,8 @@ interface LastUpdate {
 }
 
 /** The outputs of Identity. */
-interface Owner {
+interface Owner extends ScriptEdition {
   ownerId: string;
-  rollCall?: boolean;
-  enablesFirst?: boolean;
 }
 
 /** The arguments that shaped the user data, and that the state does not show. */
@@ -108,7 +107,7 @@ function render(host: string, last: LastUpdate, owner: Owner, unrecorded: Unreco
 /** Before the first update has succeeded, only resources that got such user data can depend on Identity. */
 async function refuseUnknownUserData(ownerId: string): Promise<void> {
   const { entries = [] } = (await exportState(stackName())) ?? {};
-  const identity = entries.find(({ outputs = {} }) => fromWire(outputs).ownerId === ownerId);
+  const identity = entries.find(({ outputs = {} }) => upgrade(outputs).ownerId === ownerId);
   const exposed = entries.filter(
     ({ custom, parent, dependencies = [], ignoreChanges = [] }) =>
       custom &&

@@ -1,10 +1,14 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { IssuerSpec, TlsSpec } from "../../config";
+import { OwnCa } from "../certificates/own-ca";
+import { casUnder } from "../certificates/stored-cas";
+import type { KeepIssuer } from "../issuer/shared";
+import { hasProtectOption } from "../options/protect-option";
+import { warnOfOption } from "../options/warn";
 import type { Dependency } from "../resources/kubernetes-resource";
 import { stateIfReadable } from "../resources/own-state";
 import { recordedChildren } from "../resources/recorded-children";
 import { urnsOf } from "../resources/urns";
-import { hasProtectOption } from "./protect-option";
-import { warnOfOption } from "./warn";
 
 /*
  * Up to release 0.4.0, every child inherited the `protect` option. Pulumi can unprotect and replace a resource in one
@@ -29,9 +33,36 @@ const kept = new WeakMap<pulumi.Resource, Promise<Dependency[]>[]>();
  * Calls `declare` if all children may be protected in the state. Children that it redeclares are unprotected now, and
  * deleted by the next update.
  */
-export function keepIfProtected(component: pulumi.Resource, declare: () => Promise<Dependency[]>): void {
+function keepIfProtected(component: pulumi.Resource, declare: () => Promise<Dependency[]>): void {
   const declared = mayProtectAll(component).then((may) => (may ? declare() : []));
   kept.set(component, [...(kept.get(component) ?? []), declared]);
+}
+
+/** `opts`: the options of the CA's resources. */
+export function keepProtectedCas(
+  name: string,
+  component: pulumi.Resource,
+  { ca, pauseCAChange }: Pick<TlsSpec, "ca" | "pauseCAChange">,
+  opts: pulumi.CustomResourceOptions & { parent: pulumi.Resource },
+): void {
+  // A paused rotation already declares the old CAs.
+  if (!ca || pauseCAChange) return;
+  keepIfProtected(component, async () => {
+    const [state = {}, ...parents] = await Promise.all([stateIfReadable(), urnsOf(opts.parent), urnsOf(component)]);
+    return [...new Set(parents.flat())]
+      .flatMap((urn) => casUnder(urn, state))
+      .filter(({ generation }) => generation !== ca.generation)
+      .map((previous) => OwnCa.alone(name, previous, opts));
+  });
+}
+
+/** `parent`: the parent of the issuer's objects. */
+export function keepProtectedGenerations(component: pulumi.Resource, parent: pulumi.Resource, keep: KeepIssuer): void {
+  keepIfProtected(component, async () => {
+    const type = "pulumi-nodejs:dynamic/etcd:IssuerSecret";
+    const keys = await recordedChildren<{ issuer: IssuerSpec }>(parent, type, /^-\d+$/);
+    return keys.flatMap(({ issuer }) => keep(issuer));
+  });
 }
 
 /** The children that `keepIfProtected` declared, for the last child's `dependsOn`. Also warns about blocked deletions. */

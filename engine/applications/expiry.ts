@@ -1,7 +1,7 @@
 import { certificateOf, type EtcdSpec, type LeafAlias } from "../../config";
 import type { KubeCluster } from "../cluster";
 import { type Files, isOlder, readFiles, stampOf } from "./loaded";
-import { earliestEnd } from "./previous-expiry";
+import { estimatePreviousExpiry } from "./previous-expiry";
 import { type Application, declaredWorkloads, notRolledOut, readApplications, whyNotRolling } from "./workloads";
 
 /** How long a declared workload can keep connecting with the certificate that it has loaded. */
@@ -38,7 +38,7 @@ export async function readLoaded(
         const stamp = stampOf(spec, pod.annotations);
         if (stamp?.certificates === files.stamp.certificates || !isOlder(pod, file)) return [];
         const stamped = Date.parse(stamp?.expires ?? "");
-        return stamped > pod.createdAt ? stamped : earliestEnd(pod, file, periodOf(file.spec.alias));
+        return stamped > pod.createdAt ? stamped : estimatePreviousExpiry(pod, file, periodOf(file.spec.alias));
       });
       const ends = Math.min(file.ends, ...older);
       const isOutdated = older.length > 0;

@@ -2,7 +2,7 @@ import type { LeafFile } from "./loaded";
 import type { ApplicationPod } from "./workloads";
 
 /** The certificate that the pod loaded is gone, so estimate its expiry by counting back whole renewal periods. */
-export function earliestEnd(
+export function estimatePreviousExpiry(
   { createdAt, starts }: Pick<ApplicationPod, "createdAt" | "starts">,
   file: LeafFile,
   known: number | undefined,

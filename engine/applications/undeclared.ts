@@ -2,7 +2,7 @@ import { applicationOf, certificateName, type EtcdSpec, type LeafAlias, type Lea
 import { CERT_MANAGER } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { type Files, isOlder, type LeafFile, readFiles } from "./loaded";
-import { earliestEnd, lifetimeOf } from "./previous-expiry";
+import { estimatePreviousExpiry, lifetimeOf } from "./previous-expiry";
 import { workloadOf } from "./references";
 import { applicationPod, declaredWorkloads, readPods } from "./workloads";
 
@@ -50,7 +50,7 @@ export async function readUndeclared(
     if (readers.length === 0 && !isRestarted) return [unseen(file, files.cas, periodOf(alias))];
     return [...new Set(readers.map(({ ref }) => ref))].sort().map((by) => {
       const older = readers.filter((pod) => pod.ref === by && isOlder(pod, file));
-      const ends = Math.min(file.ends, ...older.map((pod) => earliestEnd(pod, file, periodOf(alias))));
+      const ends = Math.min(file.ends, ...older.map((pod) => estimatePreviousExpiry(pod, file, periodOf(alias))));
       return { alias, by, ends, isOutdated: older.length > 0 };
     });
   });
@@ -67,7 +67,7 @@ async function isFirst(cluster: KubeCluster, { spec, createdAt, writtenAt }: Lea
 /** Assumes the current certificate, because no restart could ever clear an alert about the previous one. */
 function unseen(file: LeafFile, cas: Files["cas"], period: number | undefined): UndeclaredUntil {
   const { spec, ends, createdAt, writtenAt } = file;
-  const formerEnds = earliestEnd({ createdAt: writtenAt, starts: [] }, file, period);
+  const formerEnds = estimatePreviousExpiry({ createdAt: writtenAt, starts: [] }, file, period);
   // A certificate that is older than every CA has already stopped working.
   const isTrusted = cas.some(({ validFrom }) => Date.parse(validFrom) <= formerEnds - lifetimeOf(file));
   const previous = writtenAt > createdAt && isTrusted && { formerEnds };

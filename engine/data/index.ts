@@ -51,8 +51,8 @@ export {
   makeVolume,
   misplacedMembers,
   nextStorage,
-  ownStorage,
   releaseClaim,
+  storageOverride,
   type VolumeState,
   volumeState,
 } from "./volume-class";

@@ -26,7 +26,7 @@ import { deleteData } from "./deletion";
  * Volume claim templates are immutable, so the controller always creates PVCs with the original class, size and labels.
  * If the spec has moved on from those, the update creates the PVCs itself, and the controller uses them.
  */
-export function ownStorage(workload: LiveWorkload, spec: EtcdSpec): EtcdSpec["storage"] | undefined {
+export function storageOverride(workload: LiveWorkload, spec: EtcdSpec): EtcdSpec["storage"] | undefined {
   const template = templateStorage(workload);
   const { size, className = template?.className } = spec.storage;
   const isOutgrown = className !== template?.className || isLess(template?.size, size);
@@ -35,7 +35,7 @@ export function ownStorage(workload: LiveWorkload, spec: EtcdSpec): EtcdSpec["st
 
 /** The class and size of a member's next volume, whether the update or the controller creates it. */
 export function nextStorage(workload: LiveWorkload, spec: EtcdSpec): EtcdSpec["storage"] {
-  return ownStorage(workload, spec) ?? templateStorage(workload) ?? spec.storage;
+  return storageOverride(workload, spec) ?? templateStorage(workload) ?? spec.storage;
 }
 
 /** The members' PVCs whose StorageClass differs from the spec. */

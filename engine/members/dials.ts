@@ -4,8 +4,8 @@ import type { LivePod, Member } from "../ports";
 import { awaitCaches, cachedForMs } from "./ages";
 import { DialLog, READING_INTERVAL_MS, type Reports } from "./dial-log";
 import type { ClusterHealth, Voter } from "./health";
-import { Hold } from "./hold";
 import { reportsPeers } from "./links";
+import { SustainedCondition } from "./sustained-condition";
 import { register, UrlTrial } from "./url-trial";
 
 /* Waits until members can dial one that has a new address. */
@@ -44,7 +44,7 @@ export async function unableToDial(
 ): Promise<Voter[]> {
   const { clock } = cluster.ports;
   const holds = new Map(
-    diallers.map((from) => [from, new Hold(holdMsFor(cluster, to.pod), log.since(reports(from, to)))]),
+    diallers.map((from) => [from, new SustainedCondition(holdMsFor(cluster, to.pod), log.since(reports(from, to)))]),
   );
   const lastTrialAt = clock.monotonic() + cachedForMs(cluster, [to.pod]) + REDIAL_MS;
   let trial = log.trialOf(to.pod);
@@ -97,7 +97,12 @@ export async function awaitPeerResolvable(
     const [, peers] = await Promise.all([cluster.platform.keepAlive(), cluster.peers(member.pod)]);
     return peers.includes(other.id) ? undefined : "DNS may still have its old address";
   };
-  await awaitResolved(cluster, `${name} to reach ${other.pod.name}`, problem, new Hold(holdMsFor(cluster, other.pod)));
+  await awaitResolved(
+    cluster,
+    `${name} to reach ${other.pod.name}`,
+    problem,
+    new SustainedCondition(holdMsFor(cluster, other.pod)),
+  );
 }
 
 /**
@@ -105,7 +110,7 @@ export async function awaitPeerResolvable(
  * queried. Waits for a member that is still starting, but leaves one that cannot start to the health check.
  */
 export async function awaitNames(cluster: Cluster, log: DialLog): Promise<void> {
-  const hold = new Hold(dialMs(cluster));
+  const hold = new SustainedCondition(dialMs(cluster));
   const problem = async (): Promise<string | undefined> => {
     const pods = await cluster.pods();
     const { replicas } = cluster.spec;
@@ -133,7 +138,7 @@ async function awaitResolved(
   cluster: Cluster,
   what: string,
   problem: () => Promise<string | undefined>,
-  hold: Hold,
+  hold: SustainedCondition,
 ): Promise<void> {
   const { clock } = cluster.ports;
   const look = async (): Promise<{ done: undefined } | string> => {
@@ -151,7 +156,7 @@ async function awaitResolved(
 }
 
 /** The usual pause, or less if the last hold ends before that. */
-function pauseFor(now: number, holds: Hold[]): number {
+function pauseFor(now: number, holds: SustainedCondition[]): number {
   const left = Math.max(...holds.map(({ endsAt = Number.POSITIVE_INFINITY }) => endsAt - now));
   return Math.max(1, Math.min(READING_INTERVAL_MS, Math.ceil(left)));
 }

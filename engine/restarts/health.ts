@@ -64,6 +64,6 @@ function fixFor(cluster: Cluster, { reasons, alarms = [], seen }: ClusterHealth)
     return `Members still need their certificates while TLS is being removed. Update with ${keyName("tls")} as before, which writes the missing Secret again, and then remove ${keyName("tls")}`;
   const failures = seen?.pods.filter(isFailing).map(({ failure }) => failure!) ?? [];
   if (failures.length > 0)
-    return `${remedyAmong(cluster, failures, seen!.workload)}. An update gives new settings to the members that are down first`;
+    return `${remedyAmong(cluster, failures, seen!.workload)}. If you correct the config, the next update starts by restarting the failed members with it`;
   return `Fix these members first (${cluster.platform.words.inspection}), then run the update again`;
 }

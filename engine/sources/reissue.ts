@@ -133,7 +133,7 @@ export async function reissue(cluster: KubeCluster, certificate: LeafSpec, { tok
       if (echoes > 0) await deleteRequests(cluster, before.refused);
       await ports.kube.replaceStatus(marked(object, new Date(ports.clock.now()).toISOString()));
       echoes += 1;
-      return "cert-manager has counted the refusal of an earlier request again";
+      return "cert-manager still reports that the previous CertificateRequest was refused";
     }
     if (object) throwIfFailed(cluster, object, before.failure);
     if (!issuing) return NOT_STARTED;

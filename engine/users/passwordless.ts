@@ -7,7 +7,7 @@ import {
   roleOf,
   type UserSpec,
 } from "../../config";
-import { deleteUserCommand, hasKubernetes, type Observation, refuse } from "../cluster";
+import { hasKubernetes, type Observation, refuse } from "../cluster";
 import { tolerate } from "../ports";
 import { userNamesOf } from "./names";
 import { unlessMissing } from "./needed";
@@ -56,6 +56,6 @@ function cutOff(name: string): CodedProblem {
     `auth.users[${name}]`,
     undefined,
     "could not sign in after this update: no certificate names it then, and etcd accepts no password for a user that was created without one",
-    `In an update that keeps ${keyName("tls")} as it was, add a user with another name and a secretName. Move the clients to it, and remove ${name} from ${keyName("auth.users")}. Or delete the user (${deleteUserCommand(name)}), which locks it out until an update creates it with its password`,
+    `First replace it with a user that has another name and a secretName, in an update that does not change ${keyName("tls")}: see docs/access.md#users-without-a-password`,
   );
 }

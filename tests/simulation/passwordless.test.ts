@@ -12,7 +12,7 @@ const user = (name, hasPassword) => ({
 });
 const config = (tls, users, enabled = true) => ({ tls, auth: { secretName: "etcd-root", enabled, users } });
 const spec = (...args) => tlsSpec(1, config(...args));
-const REFUSED = /auth\.users\[orders\].*could not sign in.*add a user with another name/s;
+const REFUSED = /auth\.users\[orders\].*could not sign in.*replace it with a user that has another name/s;
 
 function putSecrets({ world }) {
   for (const username of ["root", "orders", "orders2"]) {

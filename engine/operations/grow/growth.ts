@@ -6,9 +6,9 @@ import {
   isLess,
   isMisplaced,
   keptOrdinals,
-  ownStorage,
   type Pvc,
   readClaim,
+  storageOverride,
 } from "../../data";
 import type { PlanStep } from "../../plan";
 import { expected } from "../../ports";
@@ -33,7 +33,7 @@ export async function smallVolumes(
 ): Promise<number[]> {
   const { storage } = spec;
   if (!workload) return [];
-  const next = ownStorage(workload, spec) ?? templateStorage(workload);
+  const next = storageOverride(workload, spec) ?? templateStorage(workload);
   const isSmall = async (ordinal: number) => {
     if (fresh.includes(ordinal)) return isLess(next?.size, storage.size);
     const claim = await readClaim(cluster, ordinal);

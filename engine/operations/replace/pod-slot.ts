@@ -14,9 +14,9 @@ import {
   hasNoData,
   makeVolume,
   markVolumes,
-  ownStorage,
   readClaim,
   releaseClaim,
+  storageOverride,
   type VolumeState,
   volumeState,
 } from "../../data";
@@ -51,7 +51,7 @@ export class PodSlot implements MemberSlot {
     const claim = await readClaim(this.cluster, this.ordinal);
     // A member without data has nothing to lose, so its repair must not depend on capacity for an extra volume.
     const isEmpty = !claim || claim.status?.phase === "Pending" || hasNoData(this.podIn(pods));
-    const storage = ownStorage(workload!, this.cluster.spec);
+    const storage = storageOverride(workload!, this.cluster.spec);
     return { formerClaim: claim?.metadata.uid, storage, proof: isEmpty ? undefined : "due" };
   }
 

@@ -1,7 +1,7 @@
 import { type KubeOperation, type Part, type Running, renderingOf, withNewVolumes } from "../../action";
 import { otherClassProblems, volumePermissionsProblems } from "../../checks";
 import { templateStorage } from "../../cluster";
-import { ownStorage } from "../../data";
+import { storageOverride } from "../../data";
 import type { KubePorts } from "../../ports";
 import { SizeChange } from "./change";
 import { sizePlanStep } from "./next-step";
@@ -33,7 +33,7 @@ export const resize: KubeOperation<SizePlan> = {
     // If the data is replaced, any conflicting volumes are deleted first.
     const problems = hasOtherData ? [] : await sizeProblems(observation, spec, steps);
     const { workload, cluster } = (await planning.live()).observation;
-    const own = steps.some(({ kind }) => kind === "start") && workload && ownStorage(workload, spec);
+    const own = steps.some(({ kind }) => kind === "start") && workload && storageOverride(workload, spec);
     if (problems.length > 0 || !own) return problems;
     if (own.className !== templateStorage(workload)?.className) return otherClassProblems(cluster.withSpec(spec));
     return volumePermissionsProblems(cluster, ["create"]);
@@ -67,5 +67,5 @@ export async function changeSize(running: Running<KubePorts>, target?: number): 
   const { cluster, workload } = state.observation;
   const current = renderingOf(request, state);
   const rendering = { ...current, spec: { ...current.spec, replicas: request.spec.replicas } };
-  await new SizeChange(cluster, rendering, journal, ownStorage(workload!, request.spec), target).run();
+  await new SizeChange(cluster, rendering, journal, storageOverride(workload!, request.spec), target).run();
 }

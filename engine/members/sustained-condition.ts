@@ -1,5 +1,5 @@
 /** Tracks whether something has been true in every reading for `ms`. All times are monotonic. */
-export class Hold {
+export class SustainedCondition {
   /** Whether the last reading was true, and was requested late enough. */
   isOver = false;
   private isFirst = true;

@@ -1,8 +1,6 @@
-import { createHash, generateKeyPairSync, type KeyObject } from "node:crypto";
-import type { Extension } from "@peculiar/asn1-x509";
+import { generateKeyPairSync, type KeyObject, type webcrypto } from "node:crypto";
+import type * as X509 from "@peculiar/x509";
 import type { CertificateSpec, KeySpec } from "../../config";
-import { asn1 } from "./asn1";
-import { extension, signCertificate } from "./sign";
 
 /** Tolerated clock skew between this machine and the nodes. */
 const CLOCK_TOLERANCE_MS = 60 * 60 * 1000;
@@ -12,15 +10,10 @@ const LIFETIME_MS = 30 * 24 * 60 * 60 * 1000;
 /** The parameters of a certificate request. */
 export type LeafRequest = Pick<CertificateSpec, "commonName" | "dnsNames" | "ipAddresses" | "privateKey">;
 
-interface KeyPair {
-  publicKey: KeyObject;
-  privateKey: KeyObject;
-}
-
 interface Signer {
   name: string;
   now: number;
-  keys: KeyPair;
+  keys: webcrypto.CryptoKeyPair;
 }
 
 /** A CA whose private key exists only in the memory of this process. */
@@ -33,43 +26,63 @@ export class TemporaryCa {
 
   /** @param now Milliseconds since 1970; the certificates are valid for 30 days from then on. */
   static async create(name: string, now: number): Promise<TemporaryCa> {
-    const x509 = asn1();
-    const keys = newKeys({ algorithm: "ECDSA", size: 256 });
+    const x509 = library();
+    const keys = await crypto.subtle.generateKey({ name: "ECDSA", namedCurve: "P-256" }, false, ["sign", "verify"]);
     const signer = { name, now, keys };
-    const certificate = certify(signer, name, keys.publicKey, [
-      extension(x509.id_ce_basicConstraints, new x509.BasicConstraints({ cA: true }), true),
-      extension(x509.id_ce_keyUsage, new x509.KeyUsage(x509.KeyUsageFlags.keyCertSign), true),
-      extension(x509.id_ce_subjectKeyIdentifier, new x509.SubjectKeyIdentifier(keyIdentifier(keys.publicKey))),
+    const certificate = await certify(signer, name, keys.publicKey, [
+      new x509.BasicConstraintsExtension(true, undefined, true),
+      new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign, true),
+      await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
     ]);
     return new TemporaryCa(signer, certificate);
   }
 
   /** Issues a certificate for servers and clients, PEM. */
   async issue(request: LeafRequest): Promise<{ certificate: string; key: string }> {
-    const x509 = asn1();
+    const x509 = library();
     const { publicKey, privateKey } = newKeys(request.privateKey);
     const names = [
-      ...request.dnsNames.map((dNSName) => new x509.GeneralName({ dNSName })),
-      ...request.ipAddresses.map((iPAddress) => new x509.GeneralName({ iPAddress })),
+      ...request.dnsNames.map((value) => ({ type: "dns" as const, value })),
+      ...request.ipAddresses.map((value) => ({ type: "ip" as const, value })),
     ];
-    const authority = { keyIdentifier: new x509.KeyIdentifier(keyIdentifier(this.signer.keys.publicKey)) };
-    const usage = x509.KeyUsageFlags.digitalSignature | x509.KeyUsageFlags.keyEncipherment;
-    const certificate = certify(this.signer, request.commonName, publicKey, [
-      extension(x509.id_ce_authorityKeyIdentifier, new x509.AuthorityKeyIdentifier(authority)),
-      extension(x509.id_ce_keyUsage, new x509.KeyUsage(usage), true),
-      extension(x509.id_ce_extKeyUsage, new x509.ExtendedKeyUsage([x509.id_kp_serverAuth, x509.id_kp_clientAuth])),
-      ...(names.length > 0 ? [extension(x509.id_ce_subjectAltName, new x509.SubjectAlternativeName(names))] : []),
+    const spki = publicKey.export({ type: "spki", format: "der" });
+    const certificate = await certify(this.signer, request.commonName, spki, [
+      await x509.AuthorityKeyIdentifierExtension.create(this.signer.keys.publicKey),
+      new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature | x509.KeyUsageFlags.keyEncipherment, true),
+      new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]),
+      ...(names.length > 0 ? [new x509.SubjectAlternativeNameExtension(names)] : []),
     ]);
     return { certificate, key: privateKey.export({ type: "pkcs8", format: "pem" }).toString() };
   }
 }
 
-function certify({ name, now, keys }: Signer, subject: string, publicKey: KeyObject, extensions: Extension[]): string {
-  const validity = { notBefore: new Date(now - CLOCK_TOLERANCE_MS), notAfter: new Date(now + LIFETIME_MS) };
-  return signCertificate({ issuer: name, subject, publicKey, extensions, ...validity }, keys.privateKey);
+/** Loaded lazily: few updates need it, and it requires a polyfill that extends the global `Reflect`. */
+function library(): typeof X509 {
+  require("reflect-metadata");
+  return require("@peculiar/x509");
 }
 
-function newKeys({ algorithm, size }: KeySpec): KeyPair {
+async function certify(
+  { name, now, keys }: Signer,
+  subject: string,
+  publicKey: X509.PublicKeyType,
+  extensions: X509.Extension[],
+): Promise<string> {
+  const { Name, X509CertificateGenerator } = library();
+  const certificate = await X509CertificateGenerator.create({
+    // A plain string would be parsed, so that `#` or `,` would change the name.
+    issuer: new Name([{ CN: [{ utf8String: name }] }]),
+    subject: new Name([{ CN: [{ utf8String: subject }] }]),
+    notBefore: new Date(now - CLOCK_TOLERANCE_MS),
+    notAfter: new Date(now + LIFETIME_MS),
+    publicKey,
+    extensions,
+    signingKey: keys.privateKey,
+  });
+  return `${certificate.toString("pem")}\n`;
+}
+
+function newKeys({ algorithm, size }: KeySpec): { publicKey: KeyObject; privateKey: KeyObject } {
   switch (algorithm) {
     case "RSA":
       return generateKeyPairSync("rsa", { modulusLength: size ?? 2048 });
@@ -78,12 +91,4 @@ function newKeys({ algorithm, size }: KeySpec): KeyPair {
     case "Ed25519":
       return generateKeyPairSync("ed25519");
   }
-}
-
-/** Tells CAs of the same name apart. Any method to derive it is valid (RFC 5280, 4.2.1.2). */
-function keyIdentifier(publicKey: KeyObject): Uint8Array {
-  return createHash("sha256")
-    .update(publicKey.export({ type: "spki", format: "der" }))
-    .digest()
-    .subarray(0, 20);
 }

@@ -27,7 +27,7 @@ test("the components take their libraries from node_modules, where a user can ov
 test("the providers load no library that a preview may do without", () => {
   const libraries = loadedBy('require("pulumi-etcd/providers")');
   expect(libraries).toEqual(expect.arrayContaining(["ws", "yaml"]));
-  const onDemand = ["ssh2", "etcd3", "cross-spawn", "@peculiar/asn1-x509", "fflate", "zod"];
+  const onDemand = ["ssh2", "etcd3", "cross-spawn", "@peculiar/asn1-x509", "reflect-metadata", "fflate", "zod"];
   expect(onDemand.filter((name) => libraries.includes(name))).toEqual([]);
 });
 

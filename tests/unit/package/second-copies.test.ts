@@ -4,7 +4,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 const ROOT = join(__dirname, "../../..");
-const LIBRARIES = ["@grpc/grpc-js", "@peculiar/asn1-schema", "@peculiar/asn1-x509", "asn1js", "cdk8s", "constructs"];
+const LIBRARIES = [
+  "@grpc/grpc-js",
+  "@peculiar/asn1-schema",
+  "@peculiar/asn1-x509",
+  "@peculiar/x509",
+  "asn1js",
+  "cdk8s",
+  "constructs",
+];
 
 /** What the package does in a project, by the files of `own` and with the project's libraries. */
 function probe(project: string, own: string): unknown {

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { KeySpec } from "../../../../config";
 import { chainFault, purposesOf } from "../../../../engine/x509/chain";
+import { certificateWithSerial, serialOf } from "../../../../engine/x509/revocation";
 import { TemporaryCa } from "../../../../engine/x509/temporary-ca";
 
 const now = Date.parse("2026-06-01T00:00:00Z");
@@ -52,4 +53,8 @@ test("openssl accepts the chain", async () => {
   } finally {
     rmSync(folder, { recursive: true });
   }
+});
+
+test.each(["0", "7f", "80", "f".repeat(40)])("the certificate that tests a revocation has the serial %s", (serial) => {
+  expect(serialOf(new X509Certificate(certificateWithSerial(serial)))).toBe(serial);
 });

@@ -1,5 +1,7 @@
 /**
  * Cron expressions as Kubernetes CronJobs parse them (github.com/robfig/cron): five fields, or a macro like `@daily`.
+ * The libraries for Node read other dialects: cron-parser refuses `1,1-5` and finds Sunday in `1/2`, croner refuses `0/90`,
+ * and both accept `L` and `7`.
  */
 
 const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];

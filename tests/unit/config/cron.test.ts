@@ -25,6 +25,8 @@ test.each([
   ["@midnight", DAY],
   ["0 3,1-5 * * *", 20 * HOUR],
   ["*/90 * * * *", HOUR],
+  // Monday, Wednesday and Friday: the week ends with Saturday.
+  ["0 0 * * 1/2", 3 * DAY],
   // `*` in a list leaves the field unrestricted; with a step above 1 it restricts.
   ["0 0 1,* * mon", 7 * DAY],
   ["0 0 */2 * mon", 2 * DAY],

@@ -92,18 +92,6 @@ export function hoursOf(duration: string): number {
   return durationSeconds(duration)! / 3600;
 }
 
-/** Major, minor and patch of a semantic version; undefined if the text is not a semantic version. */
-export function semver(text: string): [number, number, number] | undefined {
-  const parts = /^(\d+)\.(\d+)\.(\d+)(-[0-9A-Za-z.-]+)?$/.exec(text);
-  return parts ? [Number(parts[1]), Number(parts[2]), Number(parts[3])] : undefined;
-}
-
-/** Negative if `left` is the older version, positive if it is the newer one, zero if they are equal. */
-export function compareVersions(left: readonly number[], right: readonly number[]): number {
-  const index = left.findIndex((part, i) => part !== right[i]);
-  return index < 0 ? 0 : left[index]! - right[index]!;
-}
-
 /** Whether only the host itself can reach this address or name. */
 export function isLoopback(host: string): boolean {
   return /^(localhost|127\.[\d.]+|::1)$/.test(host);

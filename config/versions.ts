@@ -1,5 +1,5 @@
+import { coerce, gte, valid } from "semver";
 import { ETCD_BUGS, type EtcdBug, NEWEST_PATCHES } from "./bugs/table";
-import { compareVersions, semver } from "./formats";
 import type { RuleAndFix } from "./problems";
 
 /** A minor release, such as `3.6`. Data format, protocol and flags depend on it. */
@@ -12,8 +12,9 @@ export function isSupported(version: string): boolean {
   return isAtLeast(version, OLDEST_VERSION);
 }
 
+/** A suffix is ignored, because it often numbers the image of a release, as in `3.5.21-0`. */
 export function isAtLeast(version: string, floor: string): boolean {
-  return compareVersions(semver(version)!, semver(floor)!) >= 0;
+  return gte(coerce(version) ?? "0.0.0", floor);
 }
 
 /** The minor release of a version; `0.0` if the text is not a version. */
@@ -58,7 +59,7 @@ export function newestPatch(minor: Minor): string | undefined {
 /** The patch release that fixes a bug of this version; undefined if it does not have the bug, or no patch release fixes it. */
 export function fixOf({ since, fixed }: EtcdBug, version: string): string | undefined {
   const fix = fixed.find((each) => minorOf(each) === minorOf(version));
-  if (fix === undefined || semver(version) === undefined || isAtLeast(version, fix)) return undefined;
+  if (fix === undefined || !valid(version) || isAtLeast(version, fix)) return undefined;
   return since === undefined || isAtLeast(version, since) ? fix : undefined;
 }
 
@@ -84,8 +85,7 @@ export function jumpProblem(from: string, to: string): RuleAndFix | undefined {
     };
   }
   const floor = UPGRADE_FROM[next];
-  if (steps < 1 || floor === undefined || compareVersions(semver(from) ?? [0, 0, 0], semver(floor)!) >= 0)
-    return undefined;
+  if (steps < 1 || floor === undefined || isAtLeast(from, floor)) return undefined;
   return {
     rule: `requires ${floor} or later before the upgrade (etcd's upgrade guide), and the current version is ${from}`,
     fix: `Go to ${newestPatch(old) ?? floor} first`,

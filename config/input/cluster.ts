@@ -1,7 +1,8 @@
+import { valid } from "semver";
 import * as z from "zod";
 import { CHECK_NAMES } from "../check-names";
 import { type Check, check, flag, list, mapOf, scalar, section, text, wholeNumber } from "../fields";
-import { durationSeconds, isDnsSubdomain, isServiceName, semver } from "../formats";
+import { durationSeconds, isDnsSubdomain, isServiceName } from "../formats";
 import { keyName } from "../terms";
 import { isSupported, OLDEST_VERSION } from "../versions";
 import { auth } from "./auth";
@@ -37,7 +38,7 @@ const CLUSTER_NAME: Check<string>[] = [
 
 const VERSION: Check<string>[] = [
   {
-    test: (v) => semver(v) !== undefined,
+    test: (v) => valid(v) === v,
     rule: "must be an etcd version, without a leading v",
     fix: `Write major.minor.patch, such as \`${DEFAULT_VERSION}\``,
   },

@@ -1,8 +1,7 @@
-import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { withCode } from "../config";
 import { digestOf, type Lock } from "./lock";
-import { readDecoded } from "./text-file";
 import { updateCommand } from "./update-command";
 
 const FORMAT = 1;
@@ -48,13 +47,15 @@ export function readLock(path: string): Lock | undefined {
 function parsed(path: string): Record<string, unknown> {
   let text = "";
   try {
-    text = readDecoded(path);
+    text = new TextDecoder("utf-8", { fatal: true }).decode(readFileSync(path));
     return { ...JSON.parse(text) };
   } catch (error) {
     if (/^(<{7}|>{7})/m.test(text) && text.includes(NOTE)) throw damaged(path, "has a merge conflict");
     if (error instanceof SyntaxError && (text.trim() === "" || text.includes(NOTE)))
       throw damaged(path, "is not valid JSON");
     if (error instanceof SyntaxError) throw new LockFileError(path, "is not a lock file", "Name another file");
+    if ((error as NodeJS.ErrnoException).code === "ERR_ENCODING_INVALID_ENCODED_DATA")
+      throw new LockFileError(path, "is not in UTF-8", "Save it in UTF-8, or name another file");
     throw new LockFileError(
       path,
       `cannot be read (${(error as Error).message})`,

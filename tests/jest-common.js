@@ -4,7 +4,7 @@ const swc = [
 ];
 
 // Most test runs leave out Jest's support for ES modules, with which Node compiles all modules again for each file.
-const ES_MODULES = "@peculiar|asn1js|fast-check|pure-rand";
+const ES_MODULES = "@exodus|@peculiar|asn1js|fast-check|pure-rand";
 
 /** @type {import("jest").Config} */
 module.exports = {

@@ -1,7 +1,8 @@
+import { readFileSync } from "node:fs";
 import { type ParseArgsConfig, parseArgs } from "node:util";
+import { legacyHookDecode } from "@exodus/bytes/encoding-lite.js";
 import { ConfigError } from "../../config";
 import { LockFileError } from "../../construct/lock-file";
-import { readDecoded } from "../../construct/text-file";
 
 /** An error that the user must fix. The command prints the message without a stack trace. */
 export class UserError extends Error {
@@ -52,10 +53,10 @@ export function readOptions<T extends NonNullable<ParseArgsConfig["options"]>>(
   }
 }
 
-/** Reads a file that the user has named. */
+/** Reads a file that the user has named. Windows PowerShell writes UTF-16, and Pulumi accepts it. */
 export function readText(path: string): string {
   try {
-    return readDecoded(path);
+    return legacyHookDecode(readFileSync(path));
   } catch (error) {
     throw new UserError(`${path}: cannot be read: ${(error as Error).message}`);
   }

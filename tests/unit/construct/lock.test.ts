@@ -116,7 +116,6 @@ test("the cluster is in the namespace of its chart", () => {
 test.each([
   ["CRLF", (text) => text.replaceAll("\n", "\r\n")],
   ["a byte order mark", (text) => `\ufeff${text}`],
-  ["UTF-16", (text) => Buffer.from(`\ufeff${text}`, "utf16le")],
   [
     "other indentation and order of keys",
     (text) => JSON.stringify(Object.fromEntries(Object.entries(JSON.parse(text)).reverse())),
@@ -125,6 +124,15 @@ test.each([
   synthesize({ lock, new: true });
   const { objects } = synthesize({ lock });
   writeFileSync(lock, save(readFileSync(lock, "utf8")));
+  expect(synthesize({ lock }).objects).toEqual(objects);
+});
+
+test("a lock file in UTF-16 is refused until it is saved in UTF-8", () => {
+  synthesize({ lock, new: true });
+  const { objects } = synthesize({ lock });
+  writeFileSync(lock, `\ufeff${readFileSync(lock, "utf8")}`, "utf16le");
+  expect(() => synthesize({ lock })).toThrow(/is not in UTF-8.*Save it in UTF-8/s);
+  writeFileSync(lock, readFileSync(lock, "utf16le"));
   expect(synthesize({ lock }).objects).toEqual(objects);
 });
 

@@ -11,7 +11,7 @@ import { ifPresent } from "./known";
 import { noteComingChild } from "./object-parent";
 import { ownChild } from "./own-child";
 import { withPlainMetadata } from "./plain-metadata";
-import { withRemovals } from "./removed-fields";
+import { resetRemovedFields } from "./removed-fields";
 
 export type { ExistingObjects };
 
@@ -58,7 +58,7 @@ export function kubernetesResource(
     const opts = ownChild(afterOrigins({ ...early, ...(await late) }));
     const ignored = [...(opts.ignoreChanges ?? []), ...(found?.filledIn ?? [])];
     const urn = await ifPresent(pulumi.createUrn(name, typeOf(object), early.parent));
-    const wanted = await withRemovals(urn!, await withPlainMetadata(withFieldManager(object, found)));
+    const wanted = await resetRemovedFields(urn!, await withPlainMetadata(withFieldManager(object, found)));
     const ignoreChanges = [...ignored, ...(await changedByAdmission(urn!, wanted, ignored))];
     return new Kind(name, wanted as never, { ...opts, ignoreChanges, ...(found && { import: found.id }) });
   };

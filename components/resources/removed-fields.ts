@@ -6,7 +6,7 @@ import { stateIfReadable } from "./own-state";
  * Applies `withResets` to a Service, based on what Pulumi last wrote. The engine resets a pod's ServiceAccount itself,
  * because Pulumi drops empty fields.
  */
-export async function withRemovals(urn: string, object: KubeObject): Promise<KubeObject> {
+export async function resetRemovedFields(urn: string, object: KubeObject): Promise<KubeObject> {
   if (object.kind !== "Service") return object;
   // Use the last inputs rather than the live object, whose `ipFamilyPolicy` may have been set by admission.
   const previous = (await stateIfReadable())?.[urn]?.outputs.__inputs as KubeObject | undefined;

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { stateIfReadable } from "../../../components/resources/own-state";
-import { withRemovals } from "../../../components/resources/removed-fields";
+import { resetRemovedFields } from "../../../components/resources/removed-fields";
 import { parseSpec } from "../../../config";
 import { renderServices } from "../../../manifests";
 
@@ -14,7 +14,7 @@ const DUAL = service({ ipFamilyPolicy: "PreferDualStack" });
 
 function declared(object, live, written = live) {
   stateIfReadable.mockResolvedValue({ urn: { outputs: { ...live, __inputs: written } } });
-  return withRemovals("urn", object);
+  return resetRemovedFields("urn", object);
 }
 
 test("a Service loses its IP family policy, also if its spec is an Output", async () => {

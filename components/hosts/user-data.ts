@@ -94,7 +94,7 @@ function suffixOf(host: string): string {
 }
 
 async function storedUserData(component: pulumi.Resource, host: string): Promise<UserData | undefined> {
-  const suffix = RegExp(`^${suffixOf(host).replace(/\W/g, "\\$&")}$`);
+  const suffix = RegExp(`^${RegExp.escape(suffixOf(host))}$`);
   const [stash] = await recordedChildren<{ output: UserData }>(component, STASH, suffix);
   return stash?.output;
 }

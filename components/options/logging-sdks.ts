@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { satisfies } from "semver";
 
 /** Earlier releases of `@pulumi/pulumi` log every response of the engine as a debug event, with its secrets in plaintext. */
 export const FIXED_SDK = "3.278.0";
@@ -19,7 +20,9 @@ const IN_SDK = /[\\/]runtime[\\/]resource\.js$/;
 export function loggingSdks(files: string[] = Object.keys(require.cache ?? {})): SdkCopy[] {
   const own = dirname(require.resolve("@pulumi/pulumi"));
   const folders = new Set([own, ...files.filter((file) => IN_SDK.test(file)).map((file) => join(file, "../.."))]);
-  return [...folders].flatMap((folder) => copyIn(folder) ?? []).filter(({ version }) => logsSecrets(version));
+  return [...folders]
+    .flatMap((folder) => copyIn(folder) ?? [])
+    .filter(({ version }) => satisfies(version, `<${FIXED_SDK}`, { includePrerelease: true }));
 }
 
 function copyIn(folder: string): SdkCopy | undefined {
@@ -30,10 +33,4 @@ function copyIn(folder: string): SdkCopy | undefined {
     // A bundled program has no package.json for its libraries. That must not fail an update.
     return undefined;
   }
-}
-
-function logsSecrets(version: string): boolean {
-  const [release = "", ...prerelease] = version.split("-");
-  const order = release.localeCompare(FIXED_SDK, "en", { numeric: true });
-  return order < 0 || (order === 0 && prerelease.length > 0);
 }

@@ -90,7 +90,7 @@ async function readLeafFile(cluster: KubeCluster, spec: LeafSpec, trusted: strin
   // The certificate's own date would be too early: issuers backdate, and `tls.ca` signs before the first rolling restart.
   const { managedFields = [] } = secret.metadata as { managedFields?: (ManagedFields & { time?: string })[] };
   const writes = managedFields.flatMap(({ fieldsV1, time }) => (fieldsV1["f:data"]?.["f:tls.crt"] && time) || []);
-  const writtenAt = Math.max(...[leaf.validFrom, ...writes].map((time) => Date.parse(time)));
+  const writtenAt = Math.max(leaf.validFromDate.getTime(), ...writes.map((time) => Date.parse(time)));
   const ends = endOf(firstEnding(material!.certificate, trusted, cluster.ports.clock.now()));
   return [{ spec, leaf, ends, createdAt: createdAt(secret), writtenAt, addedAt: caFileOf(secret).addedAt }];
 }
@@ -119,7 +119,7 @@ export function outdatedPods(
     if (changesCa && addedAt !== undefined && stamp?.addedAt !== addedAt && pod.createdAt <= addedAt + WRITE_MS)
       return true;
     const startedAt = Math.min(...pod.starts);
-    const lacksCa = changesCa || files.cas.every(({ validFrom }) => startedAt < Date.parse(validFrom));
+    const lacksCa = changesCa || files.cas.every(({ validFromDate }) => startedAt < validFromDate.getTime());
     if (stamp?.cas !== files.stamp.cas && lacksCa) return true;
     return stamp?.certificates !== files.stamp.certificates && files.leaves.some((file) => isOlder(pod, file));
   });

@@ -7,7 +7,7 @@ export function estimatePreviousExpiry(
   file: LeafFile,
   known: number | undefined,
 ): number {
-  const [from, to] = [Date.parse(file.leaf.validFrom), Date.parse(file.leaf.validTo)];
+  const [from, to] = [file.leaf.validFromDate.getTime(), file.leaf.validToDate.getTime()];
   const period = known ?? ((to - from) * 2) / 3;
   const counted = to - Math.max(1, Math.ceil((file.writtenAt - createdAt) / period)) * period;
   // No certificate is older than its Secret, but a pod may have read a Secret that was deleted since.
@@ -16,5 +16,5 @@ export function estimatePreviousExpiry(
 }
 
 export function lifetimeOf({ leaf, writtenAt }: LeafFile): number {
-  return Date.parse(leaf.validTo) - writtenAt;
+  return leaf.validToDate.getTime() - writtenAt;
 }

@@ -69,7 +69,7 @@ function unseen(file: LeafFile, cas: Files["cas"], period: number | undefined): 
   const { spec, ends, createdAt, writtenAt } = file;
   const formerEnds = estimatePreviousExpiry({ createdAt: writtenAt, starts: [] }, file, period);
   // A certificate that is older than every CA has already stopped working.
-  const isTrusted = cas.some(({ validFrom }) => Date.parse(validFrom) <= formerEnds - lifetimeOf(file));
+  const isTrusted = cas.some(({ validFromDate }) => validFromDate.getTime() <= formerEnds - lifetimeOf(file));
   const previous = writtenAt > createdAt && isTrusted && { formerEnds };
   return {
     alias: spec.alias,

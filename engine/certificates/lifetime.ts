@@ -23,7 +23,7 @@ export async function lifetimeFault(
 ): Promise<string | undefined> {
   const [leaf] = certificatesOf(certificate);
   if (!leaf) return undefined;
-  const lifetime = (Date.parse(leaf.validTo) - Date.parse(leaf.validFrom)) / 1000;
+  const lifetime = (leaf.validToDate.getTime() - leaf.validFromDate.getTime()) / 1000;
   const wanted = secondsOrDefault(asked.duration);
   if (Math.abs(lifetime - wanted) <= TOLERANCE_SECONDS) return undefined;
   const requests = await newestRequests(ports, spec.namespace, certificateName(spec, asked.alias));

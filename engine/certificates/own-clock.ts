@@ -7,7 +7,7 @@ export const LONGEST_CLOCK_WAIT_MS = 5 * 60_000;
 /** The TLS library rejects a certificate that is not valid yet by this machine's clock, so members would seem silent. */
 export async function awaitOwnClock(cluster: Cluster, certificate: string): Promise<void> {
   const [leaf] = certificatesOf(certificate);
-  const leftMs = (): number => (leaf ? Date.parse(leaf.validFrom) - cluster.ports.clock.machine() : 0);
+  const leftMs = (): number => (leaf ? leaf.validFromDate.getTime() - cluster.ports.clock.machine() : 0);
   if (leftMs() <= 0 || leftMs() > LONGEST_CLOCK_WAIT_MS) return;
   const look = async (): Promise<{ done: undefined } | string> => {
     // The Lease is renewed only when a call is made.

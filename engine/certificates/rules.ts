@@ -70,9 +70,9 @@ function materialFault(
   const content = (why: string): LeafFault => ({ kind: "content", why, fix: "Supply it with its key, in PEM" });
   if (!leaf) return content("is missing from tls.crt");
   if (!matchesKey(material.certificate, material.key)) return content("does not match its key");
-  if (Date.parse(leaf.validTo) < now)
+  if (leaf.validToDate.getTime() < now)
     return { kind: "lifetime", why: `expired on ${leaf.validTo}`, fix: "Renew it first" };
-  if (Date.parse(leaf.validFrom) > now)
+  if (leaf.validFromDate.getTime() > now)
     return { kind: "lifetime", why: `is not valid before ${leaf.validFrom}`, fix: "Wait until then, or issue another" };
   return requestFault(material, asked, purposes) ?? signerFault(material, cas, now, purposes);
 }
@@ -149,7 +149,7 @@ function namesFault(leaf: X509Certificate, alias: Alias, spec: EtcdSpec): LeafFa
   const service = `${clientServiceName(spec)}.${spec.namespace}.svc.${spec.clusterDomain}`;
   const peers = spec.service?.stablePeers ? peerServiceHosts(spec, spec.replicas) : [];
   const uncovered = [...members, ...(alias === "peer" ? peers : [service])].filter((name) => !covers(leaf, name));
-  const exact = new Set(leaf.subjectAltName?.split(", "));
+  const exact = new Set(subjectAltNames(leaf.toString()));
   const inexact = members.filter((name) => alias === "peer" && !exact.has(`DNS:${name}`) && covers(leaf, name));
   if (inexact.length === 0) return uncovered.length > 0 ? unnamed(uncovered) : undefined;
   const fault = unnamed([...inexact, ...uncovered]);

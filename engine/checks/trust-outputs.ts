@@ -1,3 +1,4 @@
+import type { X509Certificate } from "node:crypto";
 import {
   type Alias,
   certificateName,
@@ -144,8 +145,8 @@ export function termOf(
   const ca = firstEndingCa(chain, bundle, now);
   return {
     alias,
-    begins: Date.parse(leaf.validFrom),
-    ends: Date.parse(leaf.validTo),
+    begins: leaf.validFromDate.getTime(),
+    ends: leaf.validToDate.getTime(),
     ...(ca && { caEnds: endOf(ca) }),
     ...(ca && !isAmong(ca, bundle) && { intermediate: { subject: inOneLine(ca.subject), fix } }),
   };
@@ -231,8 +232,8 @@ function rotationPolicy(certificate: KubeObject | undefined): string | undefined
   return (certificate?.spec as { privateKey?: { rotationPolicy?: string } } | undefined)?.privateKey?.rotationPolicy;
 }
 
-function twoThirds({ validFrom, validTo }: { validFrom: string; validTo: string }): number {
-  const [from, to] = [Date.parse(validFrom), Date.parse(validTo)];
+function twoThirds({ validFromDate, validToDate }: X509Certificate): number {
+  const [from, to] = [validFromDate.getTime(), validToDate.getTime()];
   return from + ((to - from) * 2) / 3;
 }
 

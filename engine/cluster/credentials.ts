@@ -64,7 +64,7 @@ function usableMaterial(
   const valid = existing.filter(({ certificate }) => {
     const [leaf] = certificatesOf(certificate);
     const isForClients = leaf?.keyUsage?.some((usage) => CLIENT_USAGES.includes(usage)) ?? true;
-    return leaf !== undefined && isForClients && Date.parse(leaf.validTo) > ports.clock.now();
+    return leaf !== undefined && isForClients && leaf.validToDate.getTime() > ports.clock.now();
   });
   return valid.find(({ certificate }) => chainsTo(certificate, bundle)) ?? valid[0] ?? existing[0];
 }

@@ -92,11 +92,7 @@ async function withoutProof(cluster: Cluster, hosts: HostFacts[]): Promise<HostF
 /** Advice on how to remove a first install by hand. Its data stays in the data directory, under another name. */
 export function startOverAdvice(spec: EtcdSpec, facts: HostFacts[]): string {
   const installed = facts.filter(({ isInstalled, hasTemplate }) => isInstalled || hasTemplate);
-  const byCommand = new Map<string, HostFacts[]>();
-  for (const host of installed) {
-    const command = removal(spec.hosts!, host);
-    byCommand.set(command, [...(byCommand.get(command) ?? []), host]);
-  }
+  const byCommand = Map.groupBy(installed, (host) => removal(spec.hosts!, host));
   const commands = [...byCommand].map(([command, hosts]) => `\`${command}\` as root on ${namesOf(hosts)}`);
   return `If this is a first install that has failed, and you want an empty cluster, run ${commands.join(", ")}, and then the update again`;
 }

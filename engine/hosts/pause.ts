@@ -96,9 +96,9 @@ function cannotKeep(why: string): Refusal {
 
 /** A warning in the last third of the lifetime. */
 function expiry({ ports }: HostsCluster, { certificate }: HandedLeaf, cas: string): string[] {
-  const { validFrom, validTo } = firstEnding(certificate, cas, ports.clock.now());
-  const end = Date.parse(validTo);
-  if (end - ports.clock.now() > (end - Date.parse(validFrom)) / 3) return [];
+  const { validFromDate, validTo, validToDate } = firstEnding(certificate, cas, ports.clock.now());
+  const end = validToDate.getTime();
+  if (end - ports.clock.now() > (end - validFromDate.getTime()) / 3) return [];
   return [
     `nothing renews the server certificate of the old CA. Remove ${keyName("tls.pauseCAChange")} before it expires on ${validTo}`,
   ];

@@ -6,12 +6,11 @@ import type { LivePod, LiveWorkload, StartFailure } from "../ports";
 
 /** One line per reason why these pods are not ready, naming all members that share it. Definite failures come first. */
 export function causeLines(cluster: Cluster, pods: LivePod[]): string[] {
-  const groups = new Map<string, LivePod[]>();
-  for (const pod of [...pods].sort((a, b) => Number(!a.failure) - Number(!b.failure))) {
-    // The kubelet words an image failure differently during a pull and between pulls, so group by revision.
-    const key = pod.failure?.kind === "image" ? pod.revision : withAdvice(cluster, pod);
-    groups.set(key, [...(groups.get(key) ?? []), pod]);
-  }
+  const sorted = pods.toSorted((a, b) => Number(!a.failure) - Number(!b.failure));
+  // The kubelet words an image failure differently during a pull and between pulls, so group by revision.
+  const groups = Map.groupBy(sorted, (pod) =>
+    pod.failure?.kind === "image" ? pod.revision : withAdvice(cluster, pod),
+  );
   return [...groups.values()].map((group) => {
     const cause = withAdvice(cluster, group[0]!, "");
     const names = group.map(({ name }) => name).join(", ");

@@ -145,7 +145,7 @@ export async function mountedSecrets({ cluster, liveTls, pods }: Observation): P
 /** Whether the certificate in a Secret has expired. */
 export async function hasExpired(cluster: Cluster, secretName: string): Promise<boolean> {
   const [leaf] = certificatesOf((await cluster.secret(secretName))?.certificate ?? "");
-  return leaf !== undefined && Date.parse(leaf.validTo) < cluster.ports.clock.now();
+  return leaf !== undefined && leaf.validToDate.getTime() < cluster.ports.clock.now();
 }
 
 /** Whether cert-manager has a Certificate for the Secret. If so it renews the Secret, and would overwrite our write. */

@@ -176,7 +176,7 @@ async function unfitFinding(
  */
 function trustWithoutRevision(pod: LivePod, mounted: string | undefined, shown: Shown[]): string | undefined {
   if (pod.annotations[TRUST_REVISION] !== undefined || mounted === undefined) return undefined;
-  const older = certificatesOf(mounted).filter(({ validFrom }) => Date.parse(validFrom) <= (pod.createdAt ?? 0));
+  const older = certificatesOf(mounted).filter(({ validFromDate }) => validFromDate.getTime() <= (pod.createdAt ?? 0));
   return trustsAll(older.join(""), shown) ? older.join("") : undefined;
 }
 
@@ -239,7 +239,7 @@ function unusableBecause(leaves: Leaves, alias: Alias, bundle: string, now: numb
   const material = leaves.get(alias);
   const [leaf] = certificatesOf(material?.certificate ?? "");
   if (!material || !leaf) return [`the ${alias} certificate's Secret is gone`];
-  if (Date.parse(leaf.validTo) < now) return [`the ${alias} certificate expired on ${leaf.validTo}`];
+  if (leaf.validToDate.getTime() < now) return [`the ${alias} certificate expired on ${leaf.validTo}`];
   if (!chainsTo(material.certificate, bundle)) return [`the CA of the ${alias} certificate is not known`];
   // A certificate can outlive its CA.
   const fault = chainFault(material.certificate, bundle, { now, purposes: [] });

@@ -7,7 +7,7 @@ const SINGLE_LISTS = 10;
 
 /** The pods of all namespaces by node. The number of requests is bounded, however many nodes are looked up. */
 export class NodePods {
-  private readonly known = new Map<string | undefined, KubeObject[]>();
+  private known = new Map<string | undefined, KubeObject[]>();
   private hasAll = false;
 
   constructor(private readonly kube: KubePort) {}
@@ -22,8 +22,7 @@ export class NodePods {
 
   private async readAll(): Promise<void> {
     const pods = (await this.list("status.phase!=Succeeded,status.phase!=Failed")) as PodObject[];
-    this.known.clear();
-    for (const pod of pods) this.known.set(pod.spec.nodeName, [...(this.known.get(pod.spec.nodeName) ?? []), pod]);
+    this.known = Map.groupBy(pods, (pod) => pod.spec.nodeName);
     this.hasAll = true;
   }
 

@@ -45,7 +45,7 @@ export function staleness(
   const encoding = material.key.includes("BEGIN PRIVATE KEY") ? "PKCS8" : "PKCS1";
   if (encoding !== asked.privateKey.encoding) return `its key is encoded as ${encoding}`;
   if (!chainsTo(material.certificate, finalCas)) return "its issuer signs with another CA now";
-  if (Date.parse(leaf.validFrom) - now > CLOCK_SKEW_MS) return `it is not valid before ${leaf.validFrom}`;
+  if (leaf.validFromDate.getTime() - now > CLOCK_SKEW_MS) return `it is not valid before ${leaf.validFrom}`;
   const lack = requestFault(material, asked, purposes);
   return lack ? `it ${lack.why}` : (overdue(leaf, asked, now) ?? outlived(material, finalCas, now, purposes));
 }
@@ -58,13 +58,13 @@ function outlived(
   purposes: Purpose[],
 ): string | undefined {
   const [leaf] = certificatesOf(certificate);
-  if (!leaf || Date.parse(leaf.validFrom) > now) return undefined;
+  if (!leaf || leaf.validFromDate.getTime() > now) return undefined;
   return chainFault(certificate, finalCas, { now, purposes })?.why;
 }
 
 /** Reports a certificate that has expired, or that is still not renewed halfway through its renewal window. */
 function overdue(leaf: X509Certificate, asked: LeafSpec, now: number): string | undefined {
-  const [from, to] = [Date.parse(leaf.validFrom), Date.parse(leaf.validTo)];
+  const [from, to] = [leaf.validFromDate.getTime(), leaf.validToDate.getTime()];
   const renewBefore = (durationSeconds(asked.renewBefore ?? "") ?? Number.POSITIVE_INFINITY) * 1000;
   // As in cert-manager: if the lifetime is shorter than `renewBefore`, the window is a third of the lifetime.
   const window = renewBefore < to - from ? renewBefore : (to - from) / 3;

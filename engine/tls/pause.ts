@@ -116,7 +116,7 @@ async function findRenewal(update: Update<KubePorts>): Promise<Renewal | undefin
   const asked = heldRequest(update);
   const now = cluster.ports.clock.now();
   const first = firstEnding(held.certificate, bundle?.pem ?? "", now);
-  const [from, to] = [Date.parse(leaf.validFrom), endOf(first)];
+  const [from, to] = [leaf.validFromDate.getTime(), endOf(first)];
   const lacksNames = checkNames(held, asked) !== undefined || unnamedMember(update, held) !== undefined;
   if (to - now > (endOf(leaf) - from) / 3 && !lacksNames && classify(previous, spec).kind !== "rotate")
     return undefined;
@@ -125,7 +125,7 @@ async function findRenewal(update: Update<KubePorts>): Promise<Renewal | undefin
     material.certificate !== held.certificate &&
     checkMaterial(material, asked, cas, cluster.ports.clock.now()) === undefined &&
     unnamedMember(update, material) === undefined &&
-    (lacksNames || Date.parse(certificatesOf(material.certificate)[0]!.validFrom) >= from);
+    (lacksNames || certificatesOf(material.certificate)[0]!.validFromDate.getTime() >= from);
   return {
     held,
     validTo: first.validTo,

@@ -208,7 +208,7 @@ function droppedCas({ cluster, previous }: Planning, bundle: Trust | undefined, 
     (coming?.keepsKey === true && coming.subject === inOneLine(ca.subject)) ||
     certificatesOf(pem).some(({ subject, publicKey }) => subject === ca.subject && publicKey.equals(ca.publicKey));
   const gone = certificatesBeyond(bundle?.pem ?? "", pem).filter(
-    (ca) => !isRenewed(ca) && Date.parse(ca.validTo) > cluster.ports.clock.now(),
+    (ca) => !isRenewed(ca) && ca.validToDate.getTime() > cluster.ports.clock.now(),
   );
   if (gone.length === 0) return [];
   const wasListed = Boolean(previous?.tls?.trustedCAs?.length) && !classify(previous, cluster.spec).issuerChanged;

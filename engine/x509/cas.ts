@@ -16,7 +16,7 @@ export function unionOfKnown(...bundles: (string | undefined)[]): string | undef
 /** Removes expired certificates from a PEM trust bundle, since they cannot validate any leaf. */
 export function withoutExpired<Bundle extends string | undefined>(bundle: Bundle, now: number): Bundle {
   if (bundle === undefined) return bundle;
-  const left = certificatesOf(bundle).filter(({ validTo }) => Date.parse(validTo) >= now);
+  const left = certificatesOf(bundle).filter(({ validToDate }) => validToDate.getTime() >= now);
   return left.map((certificate) => certificate.toString()).join("") as Bundle;
 }
 

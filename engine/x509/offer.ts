@@ -1,5 +1,6 @@
 import type { X509Certificate } from "node:crypto";
 import { canonicalIp, type KeySpec, type LeafSpec } from "../../config";
+import { subjectAltNames } from "./certificate";
 
 /** The properties of a server certificate that clients depend on, apart from its CA. */
 export interface Offer {
@@ -8,13 +9,14 @@ export interface Offer {
   key: KeySpec;
 }
 
-export function offerOf({ subjectAltName = "", publicKey }: X509Certificate): Offer {
-  const names = subjectAltName.split(", ").flatMap((entry) => {
+export function offerOf(certificate: X509Certificate): Offer {
+  const names = subjectAltNames(certificate.toString()).flatMap((entry) => {
     const [, kind, name] = /^(DNS|IP Address|URI|email):(.+)$/.exec(entry) ?? [];
     if (name === undefined) return [];
     return kind === "DNS" ? name.toLowerCase() : (canonicalIp(name) ?? name);
   });
-  const { asymmetricKeyType: type, asymmetricKeyDetails: { modulusLength, namedCurve = "" } = {} } = publicKey;
+  const { asymmetricKeyType: type, asymmetricKeyDetails: { modulusLength, namedCurve = "" } = {} } =
+    certificate.publicKey;
   if (type === "ec") return { names, key: { algorithm: "ECDSA", size: Number(/\d{3}/.exec(namedCurve)?.[0]) } };
   return { names, key: type === "ed25519" ? { algorithm: "Ed25519" } : { algorithm: "RSA", size: modulusLength } };
 }

@@ -2,8 +2,8 @@ import type { X509Certificate } from "node:crypto";
 import { certificatesOf, issued } from "./certificate";
 import { isAccepted } from "./chain";
 
-export function endOf({ validTo }: X509Certificate): number {
-  return Date.parse(validTo);
+export function endOf({ validToDate }: X509Certificate): number {
+  return validToDate.getTime();
 }
 
 /**

@@ -40,8 +40,8 @@ export function refusedCas(cas: string, bundle: string | undefined, now: number)
  * The time from which an update replaces this CA certificate with the renewed one: 30 days before it expires, or the
  * last quarter of its lifetime if that is shorter, but at least two days. By default, cert-manager renews it in the last third.
  */
-export function exchangedFrom({ validFrom, validTo }: X509Certificate): number {
-  const [from, to] = [Date.parse(validFrom), Date.parse(validTo)];
+export function exchangedFrom({ validFromDate, validToDate }: X509Certificate): number {
+  const [from, to] = [validFromDate.getTime(), validToDate.getTime()];
   return to - Math.min(EXCHANGE_MS, Math.max((to - from) / 4, to - from > DAY_MS ? LEAST_EXCHANGE_MS : 0));
 }
 

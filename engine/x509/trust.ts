@@ -41,7 +41,7 @@ export interface NamedCa {
 export function casNotIn(trust: Trust | undefined, other: Trust | undefined): NamedCa[] {
   const coming = trust?.coming !== undefined && other?.coming === undefined ? [{ subject: trust.coming.subject }] : [];
   const made = trust?.pem === undefined ? [] : certificatesBeyond(trust.pem, other?.pem);
-  const named = made.map((ca) => ({ subject: subjectsOf([ca])[0]!, validUntil: Date.parse(ca.validTo) }));
+  const named = made.map((ca) => ({ subject: subjectsOf([ca])[0]!, validUntil: ca.validToDate.getTime() }));
   return [...coming, ...named];
 }
 

@@ -29,7 +29,7 @@ function unexpired(bundle: string): string {
 
 const endOf = remembered(String, (block: string): number => {
   try {
-    return Date.parse(new X509Certificate(block).validTo);
+    return new X509Certificate(block).validToDate.getTime();
   } catch {
     // An update must be able to replace a damaged certificate in the bundle.
     return 0;

@@ -45,5 +45,5 @@ async function shakeHands({ certificate: cert, key }: SecretMaterial, secureCont
 
 /** The issuer's clock may be ahead of this machine's. The engine checks validity against the cluster's clock. */
 function isJustIssued({ certificate }: SecretMaterial): boolean {
-  return Date.parse(new X509Certificate(certificate).validFrom) > Date.now() - DEADLINE_MS;
+  return new X509Certificate(certificate).validFromDate.getTime() > Date.now() - DEADLINE_MS;
 }

@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { checkServerIdentity } from "node:tls";
 import { isDnsSubdomain } from "../../../config";
+import { subjectAltNames } from "../../x509";
 
 /**
  * The name to verify a member's certificate against, if the host's name will not do. People often issue certificates for
@@ -11,7 +12,7 @@ export function nameIn(certificate: string | undefined, name: string): { host?: 
   if (!certificate?.includes("BEGIN CERTIFICATE")) return {};
   const leaf = new X509Certificate(certificate);
   const passes = (host: string): boolean => checkServerIdentity(host, leaf.toLegacyObject()) === undefined;
-  const listed = (leaf.subjectAltName ?? "").split(", ").map((entry) => entry.split(/:(.*)/));
+  const listed = subjectAltNames(leaf.toString()).map((entry) => entry.split(/:(.*)/));
   const ofType = (type: string): string[] => listed.flatMap(([found, value]) => (found === type ? value! : []));
   const [exact, wildcards] = [false, true].map((isWildcard) =>
     ofType("DNS").filter((each) => each.includes("*") === isWildcard),

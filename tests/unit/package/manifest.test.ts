@@ -26,7 +26,7 @@ test("only three dependencies are pinned, and the others have a range", () => {
 test("the code reaches into no other files of libraries than these", () => {
   const logins = ["exec", "file", "oidc"].map((name) => `@kubernetes/client-node/dist/${name}_auth.js`);
   const deep = [...imports].filter((path) => /^(@[^/]+\/)?[^/@]+\/./.test(path));
-  expect(deep.sort()).toEqual(logins);
+  expect(deep.sort()).toEqual(["@exodus/bytes/encoding-lite.js", ...logins]);
 });
 
 // Yarn and `--legacy-peer-deps` install no peers, and a Pulumi program has no reason to name these.

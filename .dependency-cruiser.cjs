@@ -24,6 +24,7 @@ const OPERATIONS = {
 const MAY_USE = {
   config: [],
   manifests: ["config"],
+  "engine/upgrade": ["config", "manifests"],
   "engine/plan": ["config", "manifests"],
   "engine/x509": ["config", "manifests"],
   "engine/cluster": ["config", "manifests", "engine/x509"],
@@ -173,6 +174,10 @@ const EARLIER_FORMATS = {
   ],
   "components/upgrade/key-triggers.ts": ["certificates/key-trigger"],
   "components/upgrade/user-data.ts": ["hosts/user-data"],
+  "engine/upgrade/index.ts": [
+    ...["requests/store", "restore/restore-workload", "hosts/notes", "checks/ownership", "data/volumes"],
+    ...["restarts/edits", "sources/sync"],
+  ],
 };
 
 const MODULES = "^(config|manifests|engine|components|construct|commands|index[.]ts)";

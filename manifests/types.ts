@@ -11,7 +11,7 @@ export interface Stage {
 
 /**
  * The TLS settings that affect the members' pods: the names of their Secrets, and their flags. They contain no secrets.
- * An absent setting has its default; records from older releases lack some settings.
+ * An absent setting has its default.
  */
 export interface MemberTls extends Partial<Pick<TlsSpec, "client" | "peer" | "minVersion" | "cipherSuites">> {
   certificates: Pick<CertificateSpec, "alias" | "secretName">[];

@@ -46,7 +46,7 @@ export interface TimedStep {
   /** When the previous step ended, RFC 3339. */
   startedAt: string;
   durationMs: number;
-  /** The rolling restart that the step belongs to, such as `pass 1/2`. Absent in records of earlier releases. */
+  /** The rolling restart that the step belongs to, such as `pass 1/2`. */
   pass?: string;
   /** Present if the step was a restart. */
   restart?: RestartRecord;
@@ -90,7 +90,7 @@ export interface LastOperation {
   restarts: RestartRecord[];
   /**
    * For `pulumi-etcd-timeline`. Pulumi does not print fields whose names begin with two underscores. Absent in
-   * previews, and if an earlier release ran the operation.
+   * previews, and if no times were recorded.
    */
   __timeline?: Timeline | undefined;
 }

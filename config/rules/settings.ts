@@ -74,8 +74,8 @@ function* compactionProblems({
 }
 
 /**
- * The heartbeat interval and election timeout in milliseconds, from `settings` or `extraArgs`. State from an older
- * release may have a value that etcd cannot parse. The timeout is then 0, which no member can run with either.
+ * The heartbeat interval and election timeout in milliseconds, from `settings` or `extraArgs`. A stored spec
+ * may have a value that etcd cannot parse. The timeout is then 0, which no member can run with either.
  */
 export function electionTimes(spec: EtcdSpec): { heartbeat: number; election: number } {
   const flags = chosenFlags(spec);

@@ -13,7 +13,7 @@ export interface CertificateSecret {
   namespace: string;
   secretName: string;
   certificateName: string;
-  /** The instance of the Pulumi resource that manages the Secret; absent in state written by older releases. */
+  /** The instance of the Pulumi resource that manages the Secret. */
   instance?: string;
 }
 

@@ -2,6 +2,7 @@ import { type CodedProblem, dataSource, type EtcdSpec, keyName, terms } from "..
 import { OWNER } from "../../manifests";
 import { isBeingDeleted, isMigrated, type KubeCluster, Refusal, refuse } from "../cluster";
 import type { KubePorts, LiveWorkload, WorkloadPlace } from "../ports";
+import { isOwnerWithoutId } from "../upgrade";
 
 /** The stack that claims to own a cluster. */
 export interface OwnerClaim {
@@ -11,7 +12,7 @@ export interface OwnerClaim {
    * renamed or its state is moved. Two stacks of the same name in different backends are different owners.
    */
   owner: string;
-  /** The owner that the last update wrote. Releases without ids wrote only the stack's name. */
+  /** The owner that the last update wrote. */
   previousOwner?: string;
   /** The current owner from which the user wants to adopt the cluster: the whole text, or its id. */
   adopt?: string;
@@ -31,10 +32,9 @@ const idOf = (owner: string) => owner.split(" ")[1];
 const stackOf = (owner: string) => owner.split(" ")[0]!;
 
 export function isOurs(live: string, { owner, previousOwner }: OwnerClaim): boolean {
-  const id = idOf(live);
-  if (id !== undefined) return id === idOf(owner) || live === previousOwner;
-  // The annotation was written by a release without ids.
-  return live === previousOwner || live === stackOf(owner);
+  return (
+    live === previousOwner || (idOf(live) === undefined ? isOwnerWithoutId(live, owner) : idOf(live) === idOf(owner))
+  );
 }
 
 export function isHandedOver(live: string, { adopt }: OwnerClaim): boolean {

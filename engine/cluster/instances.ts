@@ -34,10 +34,7 @@ export function instanceOf(annotations: Record<string, string>): { instance?: st
   return instance === undefined ? {} : { instance };
 }
 
-/**
- * Whether another instance currently manages the object. False for an unmarked object, such as one created by an older
- * release.
- */
+/** Whether another instance currently manages the object. False for an unmarked object. */
 export async function belongsToOtherInstance(
   { kube }: KubePorts,
   { kind, namespace, name }: MarkedObject,

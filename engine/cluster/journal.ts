@@ -18,7 +18,7 @@ export interface TimedStep {
   /** When the previous step ended, in RFC 3339 format. */
   startedAt: string;
   durationMs: number;
-  /** The rolling restart that the step belongs to, such as `pass 1/2`. Absent in records from older releases. */
+  /** The rolling restart that the step belongs to, such as `pass 1/2`. */
   pass?: string;
   /** Present if the step was a restart. */
   restart?: RestartRecord;

@@ -1,4 +1,4 @@
-import type { EtcdSpec } from "../../config";
+import { assertReadable, type EtcdSpec, FORMAT } from "../../config";
 import type { LiveWorkload, Ports } from "../ports";
 
 /** Workload annotation that records a member replacement in progress, as JSON. */
@@ -37,8 +37,11 @@ export interface ReplacementRecord {
 }
 
 export function readReplacement({ annotations }: Pick<LiveWorkload, "annotations">): ReplacementRecord {
-  const { [REPLACING]: replacing } = annotations;
-  return replacing === undefined ? {} : { replacing: JSON.parse(replacing) as Replacement };
+  const text = annotations[REPLACING];
+  if (text === undefined) return {};
+  const { format, ...replacing } = JSON.parse(text) as Replacement & { format?: unknown };
+  assertReadable(format, `the annotation ${REPLACING}`);
+  return { replacing };
 }
 
 /** Writes the record. Absent fields are removed. */
@@ -47,7 +50,7 @@ export async function writeReplacement(
   { object }: LiveWorkload,
   { replacing }: ReplacementRecord,
 ): Promise<void> {
-  const annotations = { ...(replacing && { [REPLACING]: JSON.stringify(replacing) }) };
+  const annotations = { ...(replacing && { [REPLACING]: JSON.stringify({ format: FORMAT, ...replacing }) }) };
   if ("hosts" in ports) return ports.hosts.annotate(annotations);
   const metadata = { name: object.metadata.name, namespace: object.metadata.namespace!, annotations };
   await ports.kube.apply(

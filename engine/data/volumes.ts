@@ -1,6 +1,7 @@
 import { type CodedProblem, chosenFlags, type EtcdSpec, keyName, memberName } from "../../config";
 import { finalStage, type KubeObject, peerScheme } from "../../manifests";
 import type { KubeCluster } from "../cluster";
+import { UNRECORDED_FLAGS } from "../upgrade";
 import { readClaim, readClaims } from "./claim";
 import { writeClaimMetadata } from "./claim-metadata";
 
@@ -79,14 +80,11 @@ export async function holdsCluster(cluster: KubeCluster): Promise<boolean> {
   return claims.some(({ scheme, ordinal }) => scheme !== undefined && ordinal < cluster.spec.replicas);
 }
 
-/**
- * The retention and the quota with which a previous cluster ran on these volumes; undefined if none did. Earlier releases
- * did not record them, which counts as etcd's own defaults.
- */
+/** The retention and the quota with which a previous cluster ran on these volumes; undefined if none did. */
 export async function markedFlags(cluster: KubeCluster): Promise<Record<string, string> | undefined> {
   const marks = (await readClaims(cluster)).map(({ claim }) => claim.metadata.annotations ?? {});
   const ofMember = marks.find((each) => PEER_SCHEME in each);
-  return ofMember && JSON.parse(ofMember[FLAGS] ?? "{}");
+  return ofMember && JSON.parse(ofMember[FLAGS] ?? UNRECORDED_FLAGS);
 }
 
 /** Whether an update has seen a member run on this PVC. */
@@ -107,7 +105,7 @@ interface VolumeRecord {
 /**
  * The volumes of an earlier cluster contain its member list. With a different scheme or size, with volumes from two
  * clusters, or with less than a majority of the volumes, the new cluster never gets a quorum, or forms without the data.
- * PVCs from earlier releases have fewer marks, so a missing mark is not a problem.
+ * A missing mark is not a problem.
  */
 export async function checkVolumes(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { spec } = cluster;

@@ -1,6 +1,7 @@
 import { accountOf, finalStage, type KubeObject, TEMPLATE_HASH } from "../../manifests";
 import { contains, isOnKubernetes, type Observation } from "../cluster";
 import { type KubePorts, type Ports, tolerate } from "../ports";
+import { hasLeftoverAccount } from "../upgrade";
 import { hashOf, type Rendering, renderStage } from "./render";
 
 /**
@@ -19,10 +20,9 @@ export async function detectEdits<P extends Ports>(
   const { cluster, workload, pods } = observation;
   // With GitOps, an edit is indistinguishable from a patch, which every apply would bring back.
   if (!workload || workload.declared || !isOnKubernetes(cluster)) return observation;
-  // Older releases could not remove a service account. Members that serve with one keep it until they restart anyway.
+  // Members that serve with a leftover service account keep it until they restart anyway.
   const isInUse = pods.some(({ ready, revision }) => ready && revision === workload.updateRevision);
-  const hasIdleAccount =
-    !isInUse && !rendering.spec.pod?.serviceAccountName && accountOf(workload.object) !== undefined;
+  const hasIdleAccount = !isInUse && hasLeftoverAccount(workload.object, rendering.spec);
   const editedBy = await findEdit(cluster.ports, workload.object, rendering, isWritten || hasIdleAccount);
   if (!editedBy) return observation;
   return {

@@ -11,6 +11,7 @@ import { CERT_MANAGER, type KubeObject, renderCertificates } from "../../manifes
 import { awaitCertificates, checkMaterial, checkNames, lifetimeFault, purposesIn } from "../certificates";
 import { contains, type Journal, type KubeCluster, readBundle } from "../cluster";
 import type { PlanStep } from "../plan";
+import { commonCertificateFields } from "../upgrade";
 import { certificatesOf, haveSameSigner, keyIdOf, oldCaWarnings } from "../x509";
 import { RenewedChains } from "./ending-chain";
 import { peekIssuer } from "./issuer-ca";
@@ -174,9 +175,7 @@ function renderedOf(spec: EtcdSpec, { alias }: LeafSpec): KubeObject | undefined
 /** Whether a Certificate is missing, or differs in a field of the spec. Fields that others add are ignored. */
 export async function isEdited(cluster: KubeCluster, rendered: KubeObject): Promise<boolean> {
   const live = await cluster.get(CERT_MANAGER, "Certificate", rendered.metadata.name);
-  // Certificates of earlier releases lack this field, and get it with the next apply.
-  const { revisionHistoryLimit: _, ...wanted } = rendered.spec as Record<string, unknown>;
-  return !live || !contains(live.spec, wanted);
+  return !live || !contains(live.spec, commonCertificateFields(rendered));
 }
 
 function same(a: unknown, b: unknown): boolean {

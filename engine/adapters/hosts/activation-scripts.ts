@@ -125,7 +125,7 @@ export function activateScript(hosts: HostsSpec, expected: string): string {
     // Keep an adopted member's old unit file, so that the user can go back to it.
     `if [ -e ${unit} ] && ! own; then cp -a --remove-destination ${unit} ${replaced}; fi`,
     `mkdir -p -m 0755 ${dropIns}`,
-    // Install scripts and earlier releases write no drop-in beside the next unit file.
+    // The next unit file may have no drop-in beside it: install scripts write none.
     `if [ -e ${quote(nextDropIn)} ]; then put ${own.paths} 0644 root:root <${quote(nextDropIn)}; else`,
     ...putFile({ path: own.paths, mode: "0644", owner: "root:root", content: dropInOf(hosts, "") }),
     "fi",

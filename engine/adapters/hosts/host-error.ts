@@ -1,4 +1,5 @@
 import type { FailureCode } from "../../../config";
+import { CodedError } from "../../../config";
 import { Failure, type FailureKind, isFailure } from "../../ports";
 
 export type HostReason =
@@ -43,6 +44,9 @@ export class HostError extends Failure {
 /** Combines the failures of calls to several hosts. The result is `no-answer` if any host did not answer. */
 export function jointFailure(results: PromiseSettledResult<unknown>[], lines: string[]): Failure {
   const errors: unknown[] = results.flatMap((each) => (each.status === "rejected" ? [each.reason] : []));
+  // Callers may go on without a host that fails, but not if a later release has written to it.
+  for (const error of errors)
+    if (error instanceof CodedError && error.failureCode === "ETCD_STATE_UNREADABLE") throw error;
   const silence = errors.find((error) => isFailure(error, "no-answer"));
   const first = silence ?? errors[0];
   const code = first instanceof Failure ? first.failureCode : "ETCD_HOST_COMMAND_FAILED";

@@ -1,4 +1,4 @@
-import type { HostsSpec } from "../../../config";
+import { assertReadable, CodedError, type HostsSpec } from "../../../config";
 import {
   annotationsIn,
   environmentOf,
@@ -12,6 +12,15 @@ import {
 } from "../../../manifests";
 import type { Schedule } from "../../ports";
 import { stampOf } from "./copied-binary";
+
+/** State that updates store on the hosts. Any machine may be lost, so each has a copy, and the newest copy wins. */
+export interface Notes {
+  serial: number;
+  ledger?: string | undefined;
+  /** The record of the clients' certificates. */
+  issued?: string | undefined;
+  annotations?: Record<string, string> | undefined;
+}
 
 export interface HostState {
   /** Annotations of the template from which the running process was started; absent if none runs. */
@@ -70,8 +79,8 @@ export interface HostState {
   /** See `HostFacts`. */
   mounts: string[];
   place: UnitPlace;
-  /** This host's copy of the `Notes`. */
-  notes: string;
+  /** This host's copy. */
+  notes: Notes | undefined;
   copies: string[];
   schedule: Schedule;
 }
@@ -118,6 +127,7 @@ export function readState(hosts: HostsSpec, sections: Record<string, string>): H
     service: properties,
     log,
     ...dataIn(sections),
+    notes: notesIn(sections.notes ?? "", layoutOf(hosts).notes),
     ...spaceIn(sections),
     schedule: scheduleIn(sections),
     place: placeIn(own),
@@ -142,16 +152,27 @@ function foreignUnit(unit: string, written: string, { LoadState, FragmentPath }:
   return written !== "" || !["", "not-found"].includes(LoadState ?? "") ? unit : undefined;
 }
 
+/** A copy that cannot be read is replaced by the next write, unless a later release wrote it. */
+function notesIn(text: string, path: string): Notes | undefined {
+  try {
+    const { format, ...notes } = JSON.parse(text) as Notes & { format?: unknown };
+    assertReadable(format, `${path} on the hosts`);
+    return Number.isFinite(notes.serial) ? notes : undefined;
+  } catch (error) {
+    if (error instanceof CodedError) throw error;
+    return undefined;
+  }
+}
+
 function dataIn({
   head,
   bootstrap = "",
   kept = "",
   lease,
-  notes = "",
   copies = "",
-}: Record<string, string>): Pick<HostState, "logHead" | "bootstrap" | "kept" | "hasLease" | "notes" | "copies"> {
+}: Record<string, string>): Pick<HostState, "logHead" | "bootstrap" | "kept" | "hasLease" | "copies"> {
   const logHead = head ? Buffer.from(head.replace(/\s/g, ""), "hex") : undefined;
-  return { logHead, bootstrap, kept: kept.trim(), hasLease: Boolean(lease), notes, copies: linesOf(copies) };
+  return { logHead, bootstrap, kept: kept.trim(), hasLease: Boolean(lease), copies: linesOf(copies) };
 }
 
 function spaceIn({ free = "" }: Record<string, string>): Pick<HostState, "freeBytes"> {

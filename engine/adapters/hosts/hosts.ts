@@ -149,7 +149,7 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
     const { [TEMPLATE_HASH]: hash = "none", ...others } = template ?? {};
     const record = best.find((state) => state.record !== undefined)?.record;
     const set = this.#set(hashes.size === 1 ? hash : `mixed-${[...hashes].join("-")}`, {
-      annotations: { ...record, ...newestNotes(states.map(({ notes }) => notes))?.annotations },
+      annotations: { ...record, ...newestNotes(states)?.annotations },
       // If the hosts have different templates, omit the hash, so that the rolling restart writes the template again.
       templateAnnotations: hashes.size === 1 ? { ...others, [TEMPLATE_HASH]: hash } : others,
     });

@@ -1,30 +1,12 @@
+import { FORMAT } from "../../../config";
 import type { LedgerStore } from "../../ports";
+import { ledgerInLease } from "../../upgrade";
 import type { Host } from "./host";
+import type { HostState, Notes } from "./host-state";
 import type { LeaseFile } from "./lease-file";
 
-/** State that updates store on the hosts. Any machine may be lost, so each has a copy, and the newest copy wins. */
-export interface Notes {
-  serial: number;
-  ledger?: string | undefined;
-  /** The record of the clients' certificates. */
-  issued?: string | undefined;
-  annotations?: Record<string, string> | undefined;
-}
-
-/** Older releases stored the ledger in this annotation of the Lease. */
-const IN_LEASE = "pulumi-etcd/ledger";
-
-/** A copy that cannot be read is replaced by the next write. */
-export function newestNotes(texts: string[]): Notes | undefined {
-  const all = texts.flatMap((text) => {
-    try {
-      const notes = JSON.parse(text) as Notes;
-      return Number.isFinite(notes.serial) ? [notes] : [];
-    } catch {
-      return [];
-    }
-  });
-  return all.sort((a, b) => b.serial - a.serial)[0];
+export function newestNotes(states: HostState[]): Notes | undefined {
+  return states.flatMap(({ notes }) => notes ?? []).sort((a, b) => b.serial - a.serial)[0];
 }
 
 export class NotesFiles implements LedgerStore {
@@ -34,7 +16,7 @@ export class NotesFiles implements LedgerStore {
   ) {}
 
   async read(): Promise<{ text: string | undefined; place: string }> {
-    const text = (await this.newest())?.ledger ?? (await this.lease.read())?.metadata.annotations?.[IN_LEASE];
+    const text = (await this.newest())?.ledger ?? ledgerInLease(await this.lease.read());
     return { text, place: `${this.hosts[0]!.layout().notes} on the hosts` };
   }
 
@@ -51,12 +33,12 @@ export class NotesFiles implements LedgerStore {
     const own = { mode: "0644", owner: "root:root" };
     const files = [
       ...(inUse === undefined ? [] : [{ path, ...own, content: inUse }]),
-      { path: notes, ...own, content: JSON.stringify({ ...old, ...part, serial }) },
+      { path: notes, ...own, content: JSON.stringify({ ...old, ...part, serial, format: FORMAT }) },
     ];
     await Promise.all(this.hosts.map((host) => host.write(files)));
   }
 
   async newest(): Promise<Notes | undefined> {
-    return newestNotes(await Promise.all(this.hosts.map(async (host) => (await host.state()).notes)));
+    return newestNotes(await Promise.all(this.hosts.map((host) => host.state())));
   }
 }

@@ -86,8 +86,7 @@ export function restoreProblems(state: RestoreState, { backup }: EtcdSpec, ledge
     return found ? [{ code: "ETCD_RESTORE_FAILED", ...requestProblem(dataRequest(goal), found) }] : [];
   }
   const { phase, token, saved, staged, members } = restore;
-  // `discard` can be withdrawn while all volumes still exist. Releases without test restores do not record what they
-  // saved.
+  // `discard` can be withdrawn while all volumes still exist. A record without `staged` does not show what was saved.
   const acceptsDataLoss = isSnapshot(token) && (isPastReturn(restore) || !staged);
   const isSafe = phase === undefined ? state.answers : saved !== undefined || acceptsDataLoss;
   if (isSafe || members === 0 || backup?.restore?.discard) return [];

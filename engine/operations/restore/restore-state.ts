@@ -89,7 +89,7 @@ export async function membersWithVolumes(cluster: Cluster): Promise<number> {
 /** The ledger's record, corrected for volumes that no longer exist. */
 function withVolumes(spec: EtcdSpec, restore: Restore, claims: string[]): Restore {
   const { phase, staged } = restore;
-  // Releases without test restores delete the first volume before they record the deletion.
+  // Without a staged copy, the first volume may be gone before the record says so.
   const hadFirst = phase === "written" || (phase === "stopped" && !staged);
   return {
     ...restore,

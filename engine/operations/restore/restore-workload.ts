@@ -16,10 +16,8 @@ import { closeBootstrap, markVolumes } from "../../data";
 import { awaitStop, scaling, stopMember, tryStop } from "../../members";
 import { Failure, type LiveWorkload } from "../../ports";
 import { offeredDefaults, renderStage, templateHash } from "../../restarts";
+import { RESTORE_MANAGER } from "../../upgrade";
 import { assertClaimsRetained } from "./claim-retention";
-
-/** Releases without a ledger wrote their annotations with this field manager, so applying with it removes them. */
-const RESTORE_MANAGER = "pulumi-etcd-restore";
 
 export async function requireWorkload(cluster: Cluster): Promise<LiveWorkload> {
   const workload = await cluster.workload();
@@ -27,7 +25,7 @@ export async function requireWorkload(cluster: Cluster): Promise<LiveWorkload> {
   return workload;
 }
 
-/** If `wanted` is undefined, this only removes those annotations. */
+/** If `wanted` is undefined, this only removes the annotations of `RESTORE_MANAGER`. */
 export async function scale(cluster: KubeCluster, wanted?: number): Promise<void> {
   await cluster.wait("ETCD_RESTORE_INCOMPLETE", "the workload to be scaled", async () => {
     const workload = await requireWorkload(cluster);

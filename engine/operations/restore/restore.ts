@@ -83,8 +83,7 @@ export class DataRestore implements Restoring {
     const { state, spec, journal } = this;
     refuse(restoreProblems(state, spec, this.ledger));
     const { token, saved, phase } = this.restore;
-    // Releases without a ledger keep the phase in an annotation, which scaling removes. Save it, because the deletions
-    // require it.
+    // The deletions require the phase, and scaling removes it if it comes from `annotatedLedger`. So save it.
     if (phase !== undefined) await changeLedger(this.cluster, (ledger) => ledger);
     if (this.goal === saved && token !== saved)
       this.cluster.ports.report.warn?.(

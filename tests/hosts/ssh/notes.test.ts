@@ -1,9 +1,13 @@
+import { parseHosts } from "../../../config";
+import { readState } from "../../../engine/adapters/hosts/host-state";
 import { NotesFiles } from "../../../engine/adapters/hosts/notes";
+
+const { spec } = parseHosts({ hosts: [{ name: "a", address: "10.0.0.1" }] });
 
 function notesOn(copies, inLease) {
   const hosts = copies.map((_, i) => ({
     layout: () => ({ notes: "ledger.json", inUse: "in-use" }),
-    state: async () => ({ notes: copies[i] }),
+    state: async () => readState(spec.hosts, { notes: copies[i] }),
     write: async (files) => {
       copies[i] = files.find(({ path }) => path === "ledger.json").content;
     },

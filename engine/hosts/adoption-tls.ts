@@ -2,7 +2,7 @@ import { canonicalIp, codedProblem, type EtcdSpec, hostSans, keyName } from "../
 import { Code } from "../adoption";
 import { type HostsCluster, readBundle } from "../cluster";
 import type { AdoptionProblem, ArgumentEdit, LivePod } from "../ports";
-import { askedOffer, certificatesOf, coversName, endOf, firstEndingCa } from "../x509";
+import { certificatesOf, coversName, endOf, firstEndingCa, requestedNamesAndKey } from "../x509";
 import type { HostsRequest } from "./actions";
 import { handedProblems, namesOfLeaf } from "./handed";
 import { serverLeaves } from "./pause";
@@ -112,7 +112,9 @@ function expiredSigner({ ca = "" }: HostsRequest, now: number): AdoptionProblem[
 /** The names under which clients can currently reach a member, but that the issued certificate would lack. */
 function lostNames({ spec, ownServer }: HostsRequest, { leaves }: Present, pasted: EtcdSpec): string[] {
   const ofHosts = ({ hosts, tls }: EtcdSpec): string[] => Object.values(hostSans(hosts!, tls)).flat();
-  const further = ownServer ? askedOffer(ownServer).names.filter((name) => !ofHosts(spec).includes(name)) : [];
+  const further = ownServer
+    ? requestedNamesAndKey(ownServer).names.filter((name) => !ofHosts(spec).includes(name))
+    : [];
   const coming = [...ofHosts(pasted), ...further];
   const current = leaves.flatMap(namesOfLeaf).filter((name) => canonicalIp(name) ?? /^[*\w.-]+$/.test(name));
   return [...new Set(current)].filter((name) => !coversName(coming, name));

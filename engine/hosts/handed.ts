@@ -9,7 +9,7 @@ import {
 } from "../certificates";
 import { type Cluster, readBundle, refuse } from "../cluster";
 import { ANY_FAILURE, type HostsPorts, tolerate } from "../ports";
-import { certificatesOf, coversName, offerOf } from "../x509";
+import { certificatesOf, coversName, namesAndKeyOf } from "../x509";
 import type { HandedLeaf, HandedTls } from "./tls";
 
 /** Problems of the certificates that the program passes. The messages never quote them. */
@@ -84,7 +84,7 @@ export function namesOfLeaf({ certificate }: Pick<HandedLeaf, "certificate">): s
   try {
     return certificatesOf(certificate)
       .slice(0, 1)
-      .flatMap((leaf) => offerOf(leaf).names);
+      .flatMap((leaf) => namesAndKeyOf(leaf).names);
   } catch {
     return [];
   }

@@ -17,7 +17,7 @@ import {
 import type { Observation } from "../../cluster";
 import { expected } from "../../ports";
 import { givenFiles } from "../../sources";
-import { askedOffer, certificatesOf, coversName, type Offer, offerOf } from "../../x509";
+import { certificatesOf, coversName, type NamesAndKey, namesAndKeyOf, requestedNamesAndKey } from "../../x509";
 import { type Cause, cannotTell } from "./cause";
 
 /** The new certificates on hosts, where the spec does not describe them. */
@@ -30,9 +30,9 @@ export interface Handed {
 
 /** The server certificate now and after the update. */
 export interface ServerChange {
-  served: Offer;
+  served: NamesAndKey;
   /** Absent if the preview cannot know it. */
-  coming: Offer | undefined;
+  coming: NamesAndKey | undefined;
 }
 
 type Side = "server" | "client";
@@ -46,10 +46,10 @@ export async function readServerChange(
 ): Promise<ServerChange | undefined> {
   const [current, given] = await readLeaves(observation, spec, handed, "server");
   if (!current) return undefined;
-  const served = offerOf(current);
+  const served = namesAndKeyOf(current);
   const asked = spec.hosts ? handed.ownServer : askedServer(spec);
-  if (given || !asked) return { served, coming: given && offerOf(given) };
-  const coming = askedOffer(asked);
+  if (given || !asked) return { served, coming: given && namesAndKeyOf(given) };
+  const coming = requestedNamesAndKey(asked);
   const before = previous && askedServer(previous);
   if (!before) return { served, coming };
   // An issuer may add names to the requested ones, and the same issuer will add them again.
@@ -120,7 +120,7 @@ function namesOfNobody(previous: EtcdSpec | undefined, spec: EtcdSpec): string[]
   return [...leaving.flat(), `*.${headlessServiceName(spec)}.${namespaceDomain(spec)}`];
 }
 
-function nameCauses(lost: string[], coming: Offer, previous: EtcdSpec | undefined, spec: EtcdSpec): Cause[] {
+function nameCauses(lost: string[], coming: NamesAndKey, previous: EtcdSpec | undefined, spec: EtcdSpec): Cause[] {
   if (lost.length === 0) return [];
   const { secrets, qualifiedNamesOnly, client } = spec.tls!;
   const keep =

@@ -3,13 +3,13 @@ import { canonicalIp, type KeySpec, type LeafSpec } from "../../config";
 import { subjectAltNames } from "./certificate";
 
 /** The properties of a server certificate that clients depend on, apart from its CA. */
-export interface Offer {
+export interface NamesAndKey {
   /** Its DNS names, IP addresses, URIs and email addresses. */
   names: string[];
   key: KeySpec;
 }
 
-export function offerOf(certificate: X509Certificate): Offer {
+export function namesAndKeyOf(certificate: X509Certificate): NamesAndKey {
   const names = subjectAltNames(certificate.toString()).flatMap((entry) => {
     const [, kind, name] = /^(DNS|IP Address|URI|email):(.+)$/.exec(entry) ?? [];
     if (name === undefined) return [];
@@ -21,8 +21,14 @@ export function offerOf(certificate: X509Certificate): Offer {
   return { names, key: type === "ed25519" ? { algorithm: "Ed25519" } : { algorithm: "RSA", size: modulusLength } };
 }
 
-/** The offer of a certificate that has not been issued yet. */
-export function askedOffer({ dnsNames, ipAddresses, uris, emailAddresses, privateKey }: LeafSpec): Offer {
+/** The same for a certificate that has not been issued yet. */
+export function requestedNamesAndKey({
+  dnsNames,
+  ipAddresses,
+  uris,
+  emailAddresses,
+  privateKey,
+}: LeafSpec): NamesAndKey {
   return { names: [...dnsNames, ...ipAddresses, ...uris, ...emailAddresses], key: privateKey };
 }
 

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { fromJson } from "./from-json";
 
 /** Building blocks of the config schemas: each value has its rule and its fix for errors, and a description for editors. */
 
@@ -63,13 +64,4 @@ export function list<T extends z.ZodType>(item: T, ...checks: Check<z.output<T>[
 /** A map whose keys are chosen by the user. */
 export function mapOf<T extends z.ZodType>(key: z.ZodType<string, string>, value: T) {
   return z.preprocess(fromJson, z.record(key, value));
-}
-
-export function fromJson(value: unknown): unknown {
-  if (typeof value !== "string" || !/^\s*[[{]/.test(value)) return value;
-  try {
-    return JSON.parse(value);
-  } catch {
-    return value;
-  }
 }

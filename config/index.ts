@@ -24,6 +24,7 @@ export {
 export type { CheckName } from "./check-names";
 export * from "./common-metadata";
 export { calendarOf, longestPause } from "./cron";
+export { amountProblems, caProblems, excessIn, FEWER_CAS, shapeProblems } from "./excess";
 export { CodedError, type CodedProblem, codedProblem, type FailureCode, withCode, withoutCode } from "./failure-codes";
 export {
   canonicalIp,
@@ -52,6 +53,7 @@ export {
 export { issuesNothingNew } from "./issued-for";
 export { JWT_KEY, type JwtSpec, SIGN_METHODS } from "./jwt";
 export { kubernetesFindings } from "./kubernetes";
+export { jsonSize, LIMITS, sizeText } from "./limits";
 export * from "./names";
 export { hasUnknown, NOT_KNOWN, showingUnknown } from "./not-known";
 export * from "./peer-services";

@@ -1,7 +1,8 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { withCode } from "../config";
+import { excessIn, LIMITS, withCode } from "../config";
 import { digestOf, type Lock } from "./lock";
+import { FileSizeError, readBytes } from "./read-bytes";
 import { updateCommand } from "./update-command";
 
 const FORMAT = 1;
@@ -40,6 +41,8 @@ export function readLock(path: string): Lock | undefined {
   // --write-lock must not overwrite somebody's package.json.
   if (format === undefined && digest === undefined)
     throw new LockFileError(path, "is not a lock file", "Name another file");
+  const excess = excessIn(lock, LIMITS.jsonDepth);
+  if (excess) throw damaged(path, excess.rule);
   if (digest !== digestOf(lock)) throw damaged(path, "was edited or merged");
   return lock as unknown as Lock;
 }
@@ -47,9 +50,10 @@ export function readLock(path: string): Lock | undefined {
 function parsed(path: string): Record<string, unknown> {
   let text = "";
   try {
-    text = new TextDecoder("utf-8", { fatal: true }).decode(readFileSync(path));
+    text = new TextDecoder("utf-8", { fatal: true }).decode(readBytes(path, LIMITS.lockSize));
     return { ...JSON.parse(text) };
   } catch (error) {
+    if (error instanceof FileSizeError) throw new LockFileError(path, error.message, "Name another file");
     if (/^(<{7}|>{7})/m.test(text) && text.includes(NOTE)) throw damaged(path, "has a merge conflict");
     if (error instanceof SyntaxError && (text.trim() === "" || text.includes(NOTE)))
       throw damaged(path, "is not valid JSON");

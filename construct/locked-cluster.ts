@@ -1,6 +1,7 @@
 import {
   ConfigError,
   type ConfigProblem,
+  caProblems,
   type EtcdSpec,
   keyName,
   newVolumeProblems,
@@ -13,6 +14,7 @@ import {
   trustBundleName,
   withKeptQuota,
 } from "../config";
+import { limitProblems } from "../engine";
 import { finalStage, type KubeObject, openBootstrap } from "../manifests";
 import { validateKubernetesFields } from "./kubernetes-fields";
 import { isBootstrap, issuedSecrets, type Lock, markedObjects, newLock } from "./lock";
@@ -39,14 +41,22 @@ export const SOURCES_FILE = "PULUMI_ETCD_SOURCES";
 export function wantedConfig(source: LockedSource, running: EtcdSpec | "new" | undefined): ParsedConfig {
   const parsed = sourceConfig(source, running);
   if (source.validate) validateKubernetesFields(parsed.spec);
-  const problems = [...unsupportedKeys(parsed.spec), ...(running === "new" ? newClusterProblems(parsed.spec) : [])];
+  const problems = [
+    ...unsupportedKeys(parsed.spec),
+    ...(running === "new" ? newClusterProblems(parsed.spec, source.ca) : []),
+  ];
   if (problems.length > 0) throw new ConfigError(problems);
   return parsed;
 }
 
 /** The pipeline creates a new cluster without the checks of an update. */
-function newClusterProblems(spec: EtcdSpec): ConfigProblem[] {
-  return [...newVolumeProblems(spec), ...strangerProblems(spec, sharedCaOf(spec.tls))];
+function newClusterProblems(spec: EtcdSpec, ca: string | undefined): ConfigProblem[] {
+  return [
+    ...newVolumeProblems(spec),
+    ...strangerProblems(spec, sharedCaOf(spec.tls)),
+    ...limitProblems(spec),
+    ...caProblems(trustOf(spec, ca) ?? ""),
+  ];
 }
 
 /** Parses the config. A cluster that is not new keeps its default version and quota. Throws `ConfigError`. */

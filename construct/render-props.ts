@@ -1,6 +1,15 @@
 import { appendFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { bugWarning, ConfigError, type ConfigProblem, orFault, PemError, problem, readCas } from "../config";
+import {
+  bugWarning,
+  ConfigError,
+  type ConfigProblem,
+  orFault,
+  PemError,
+  problem,
+  readCas,
+  shapeProblems,
+} from "../config";
 import { type LockedRendering, renderLocked, SOURCES_FILE } from "./locked-cluster";
 
 /** The props that are not keys of the stack config. */
@@ -25,6 +34,8 @@ interface RenderedProps extends LockedRendering {
 
 /** Renders the construct's props. Its warnings include the notices. */
 export function renderProps(props: Props, chartNamespace: string | undefined): RenderedProps {
+  const shape = shapeProblems(props);
+  if (shape.length > 0) throw new ConfigError(shape);
   const { ca, new: isNew = false, validate = true, lock, ...config } = props;
   // In JavaScript, the string "false" is truthy, and would let members without data form a new cluster.
   if (typeof isNew !== "boolean")

@@ -34,6 +34,7 @@ export {
   isOurs,
   issuerInUseProblems,
   keepForeignFields,
+  limitProblems,
   mayOnlyRead,
   missingPrerequisites,
   type NamedIssuer,

@@ -70,6 +70,7 @@ export { accountOf, dropsAccount, withResets } from "./resets";
 export { DATABASE, REVISION_BUMP, writeFlags } from "./restore";
 export { PROMETHEUS_RULE } from "./rules";
 export { DEFAULT_USER, podSecurity } from "./security";
+export { DATA_SIZE, LAST_APPLIED, sizeProblems } from "./size";
 export { SNAPSHOT_IN_USE } from "./snapshot-retention";
 export * from "./stages";
 export type { StoppedVolume } from "./stopped-volume";

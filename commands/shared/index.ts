@@ -1,8 +1,8 @@
-import { readFileSync } from "node:fs";
 import { type ParseArgsConfig, parseArgs } from "node:util";
 import { legacyHookDecode } from "@exodus/bytes/encoding-lite.js";
 import { ConfigError } from "../../config";
 import { LockFileError } from "../../construct/lock-file";
+import { FileSizeError, readBytes } from "../../construct/read-bytes";
 
 /** An error that the user must fix. The command prints the message without a stack trace. */
 export class UserError extends Error {
@@ -54,10 +54,15 @@ export function readOptions<T extends NonNullable<ParseArgsConfig["options"]>>(
 }
 
 /** Reads a file that the user has named. Windows PowerShell writes UTF-16, and Pulumi accepts it. */
-export function readText(path: string): string {
+export function readText(path: string, limit: number): string {
   try {
-    return legacyHookDecode(readFileSync(path));
+    return legacyHookDecode(readBytes(path, limit));
   } catch (error) {
-    throw new UserError(`${path}: cannot be read: ${(error as Error).message}`);
+    throw new UserError(`${path}: ${whyUnread(error)}`);
   }
+}
+
+export function whyUnread(error: unknown): string {
+  const { message } = error as Error;
+  return error instanceof FileSizeError ? `${message}. Shorten it, or name another file` : `cannot be read: ${message}`;
 }

@@ -1,10 +1,11 @@
 import { readFileSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
-import { PemError, readCas } from "../../config";
+import { LIMITS, PemError, readCas } from "../../config";
 import { LOCKED, lockIdOf } from "../../construct/lock";
 import type { LockedSource } from "../../construct/locked-cluster";
+import { readBytes } from "../../construct/read-bytes";
 import type { KubeObject } from "../../manifests";
-import { UserError } from "../shared";
+import { UserError, whyUnread } from "../shared";
 import { rawConfig } from "./stack-file";
 
 interface Options {
@@ -24,9 +25,9 @@ export function stackSource(path: string, { lock, ca, "no-validate": skips }: Op
 
 function casIn(path: string): string {
   try {
-    return readCas(readFileSync(path));
+    return readCas(readBytes(path, LIMITS.certificateSize));
   } catch (error) {
-    throw new UserError(`${path}: ${error instanceof PemError ? "" : "cannot be read: "}${(error as Error).message}`);
+    throw new UserError(`${path}: ${error instanceof PemError ? error.message : whyUnread(error)}`);
   }
 }
 

@@ -1,5 +1,5 @@
-import { LineCounter, parse, YAMLError } from "yaml";
-import { ConfigError, secretKeyProblems } from "../../config";
+import { Lexer, LineCounter, Parser, parse, YAMLError } from "yaml";
+import { ConfigError, LIMITS, secretKeyProblems, shapeProblems } from "../../config";
 import { readText, UserError } from "../shared";
 
 const PREFIX = "etcd:";
@@ -8,9 +8,11 @@ const PREFIX = "etcd:";
 export function rawConfig(path: string): Record<string, unknown> {
   const config = configOf(path);
   const keys = Object.keys(config).filter((key) => key.startsWith(PREFIX));
+  const raw = Object.fromEntries(keys.map((key) => [key.slice(PREFIX.length), config[key]]));
+  const shape = shapeProblems(raw);
+  if (shape.length > 0) throw new ConfigError(shape);
   const secrets = secretKeyProblems(keys.filter((key) => hasSecret(config[key])));
   if (secrets.length > 0) throw new UserError(secrets.join("\n"));
-  const raw = Object.fromEntries(keys.map((key) => [key.slice(PREFIX.length), config[key]]));
   if (raw.hosts !== undefined) throw new ConfigError([ON_HOSTS]);
   return raw;
 }
@@ -32,7 +34,8 @@ function configOf(path: string): Record<string, unknown> {
 
 function parsed(path: string): unknown {
   // YAML allows CR alone as the end of a line, and Pulumi reads it, but this parser does not.
-  const text = readText(path).replace(/\r\n?/g, "\n");
+  const text = readText(path, LIMITS.configSize).replace(/\r\n?/g, "\n");
+  assertParsable(path, text);
   const lineCounter = new LineCounter();
   try {
     // The parser would quote the file in its errors and warnings, and a line may hold a credential.
@@ -43,6 +46,22 @@ function parsed(path: string): unknown {
     throw new UserError(
       `${path}: is not valid YAML: ${cause}${place ? ` at line ${place.line}, column ${place.col}` : ""}`,
     );
+  }
+}
+
+/** Stops at the first place beyond a limit, where `parse` would go on for minutes. */
+function assertParsable(path: string, text: string): void {
+  const parser = new Parser();
+  for (const token of new Lexer().lex(text)) {
+    Array.from(parser.next(token));
+    const { stack, offset } = parser;
+    // The stack also has the document, the map around `config`, and the current value.
+    const isDeep = stack.length > LIMITS.depth + 3;
+    if (!isDeep && !stack.some((each) => "items" in each && each.items.length > LIMITS.entries + 1)) continue;
+    const rule = isDeep
+      ? `is nested more than ${LIMITS.depth} levels deep. Flatten it`
+      : `has a map or list with more than ${LIMITS.entries} entries. Shorten it`;
+    throw new UserError(`${path}:${text.slice(0, offset).split("\n").length}: ${rule}`);
   }
 }
 

@@ -1,12 +1,11 @@
 #!/usr/bin/env node
-import { text } from "node:stream/consumers";
 import { ignoreClosedPipes, STANDARD_STREAMS } from "../shared";
-import { run } from "./command";
+import { readPiped, run } from "./command";
 
 ignoreClosedPipes();
 
 const streams = {
-  input: () => (process.stdin.isTTY ? undefined : text(process.stdin)),
+  input: () => (process.stdin.isTTY ? undefined : readPiped(process.stdin)),
   ...STANDARD_STREAMS,
 };
 

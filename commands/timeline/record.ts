@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { LastOperation } from "../../components/state/outputs";
+import { excessIn, LIMITS } from "../../config";
 import { UserError } from "../shared";
 
 const restart = z.object({ member: z.string(), pass: z.string(), durationMs: z.number(), wasLeader: z.boolean() });
@@ -60,6 +61,9 @@ export interface Found {
  */
 export function findOperation(text: string, path?: string): Found {
   const outputs = parse(text);
+  const excess = excessIn(outputs, LIMITS.jsonDepth);
+  if (excess)
+    throw new UserError(`the output ${excess.keys[0]} ${excess.rule}. Pass only the output with the operation`);
   const found = search(outputs, []);
   const chosen = path === undefined ? found : found.filter((each) => each.path === path);
   if (chosen.length === 1) return chosen[0]!;

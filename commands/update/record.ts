@@ -1,7 +1,8 @@
+import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import { NOT_PRUNED } from "../../construct/appliers";
 import type { Lock } from "../../construct/lock";
 import type { KubePort, LiveWorkload, Named, UpdateState } from "../../engine";
-import { labels } from "../../manifests";
+import { DATA_SIZE, labels } from "../../manifests";
 
 /** The equivalent of Pulumi's state. It is kept in the cluster, so that reverting a commit does not affect it. */
 export interface UpdateRecord extends UpdateState {
@@ -14,13 +15,29 @@ export interface UpdateRecord extends UpdateState {
 }
 
 const KEY = "record.json";
+const PACKED_KEY = "record.json.br";
 
-function recordName({ name }: Named): string {
+type Content = Partial<Record<"data" | "binaryData", Record<string, string>>>;
+
+function recordName(name: string): string {
   return `${name}-lock`;
 }
 
-export async function readRecord(kube: KubePort, place: Named): Promise<UpdateRecord | undefined> {
-  const text = (await kube.configMapData(place.namespace, recordName(place)))?.[KEY];
+/** A record repeats the config and the CAs up to eight times, too far apart for gzip to notice. */
+export function packed(text: string): Buffer {
+  const { BROTLI_PARAM_QUALITY, BROTLI_PARAM_LGWIN } = constants;
+  return brotliCompressSync(text, { params: { [BROTLI_PARAM_QUALITY]: 5, [BROTLI_PARAM_LGWIN]: 24 } });
+}
+
+function contentOf(text: string): Content {
+  if (Buffer.byteLength(text) < DATA_SIZE / 2) return { data: { [KEY]: text } };
+  return { binaryData: { [PACKED_KEY]: packed(text).toString("base64") } };
+}
+
+export async function readRecord(kube: KubePort, { name, namespace }: Named): Promise<UpdateRecord | undefined> {
+  const { data, binaryData } = ((await kube.get("v1", "ConfigMap", namespace, recordName(name))) ?? {}) as Content;
+  const base64 = binaryData?.[PACKED_KEY];
+  const text = base64 ? brotliDecompressSync(Buffer.from(base64, "base64")).toString() : data?.[KEY];
   return text === undefined ? undefined : (JSON.parse(text) as UpdateRecord);
 }
 
@@ -28,11 +45,11 @@ export async function readRecord(kube: KubePort, place: Named): Promise<UpdateRe
 export async function writeRecord(kube: KubePort, record: UpdateRecord, { object, uid }: LiveWorkload): Promise<void> {
   const { spec } = record.lock;
   const metadata = {
-    name: recordName(spec),
+    name: recordName(spec.name),
     namespace: spec.namespace,
     labels: labels(spec, "ledger"),
     annotations: NOT_PRUNED,
     ownerReferences: [{ apiVersion: object.apiVersion, kind: object.kind, name: spec.name, uid }],
   };
-  await kube.apply({ apiVersion: "v1", kind: "ConfigMap", metadata, data: { [KEY]: JSON.stringify(record) } });
+  await kube.apply({ apiVersion: "v1", kind: "ConfigMap", metadata, ...contentOf(JSON.stringify(record)) });
 }

@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse } from "yaml";
+import { LIMITS } from "../../config";
 import { type LockedSource, SOURCES_FILE } from "../../construct/locked-cluster";
 import { FatalError } from "../../engine";
 import { readText, UserError } from "../shared";
@@ -50,7 +51,7 @@ export function readApp(command = appOfProject()): { sources: LockedSource[]; fa
 }
 
 function appOfProject(): string {
-  const text = existsSync("cdk8s.yaml") ? readText("cdk8s.yaml").replace(/\r\n?/g, "\n") : "";
+  const text = existsSync("cdk8s.yaml") ? readText("cdk8s.yaml", LIMITS.configSize).replace(/\r\n?/g, "\n") : "";
   const app: unknown = parse(text, { logLevel: "silent" })?.app;
   if (typeof app === "string") return app;
   throw new UserError(

@@ -23,6 +23,7 @@ import { applierOf, objectLines } from "./objects";
 import { Pipeline } from "./pipeline";
 import type { Operator, UpdatePorts } from "./ports";
 import { readRecord } from "./record";
+import { assertStorable } from "./record-size";
 import { findStart, type Start } from "./start";
 
 export interface UpdateOptions {
@@ -48,6 +49,7 @@ export async function update(
   const { spec, warnings } = wantedConfig(source, found.record.finished);
   // Throws for changes that no update can make.
   classify(found.record.finished, spec);
+  assertStorable(found.record, spec);
   report.plan([`etcd cluster ${spec.namespace}/${spec.name} at ${operator.server}`]);
   for (const warning of warnings) report.warn(describeProblem(warning));
   const [hasOther, isReadOnly] = await Promise.all([

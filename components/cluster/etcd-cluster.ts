@@ -12,6 +12,7 @@ import { ClusterArgs } from "../arguments/cluster-args";
 import { originsOf } from "../arguments/detached";
 import { mapInput } from "../arguments/inputs";
 import { warningText } from "../arguments/key-prefix";
+import { assertShape } from "../arguments/limits";
 import { takeArguments } from "../arguments/origins";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
 import type { EtcdClient, EtcdClientOptions } from "../certificates/client-types";
@@ -120,6 +121,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
       {},
       componentOptions(name, withChildAliases("etcd:index:EtcdCluster", name, opts)),
     );
+    assertShape(name, args);
     // The arguments without their dependencies, which the children get as `dependsOn` instead.
     const detached = takeArguments(this, args);
     const { protect, ...others } = detached;

@@ -4,6 +4,7 @@ import type { EtcdHostsKeys } from "../arguments/hosts-args";
 import { mapInput } from "../arguments/inputs";
 import { offeredVersion } from "../arguments/kept-defaults";
 import { warningText } from "../arguments/key-prefix";
+import { assertShape } from "../arguments/limits";
 import { takeArguments } from "../arguments/origins";
 import { readHosts } from "../arguments/read-hosts";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
@@ -78,6 +79,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
   constructor(name: string, args: Inferring<Given, EtcdHostsArgs>, opts?: pulumi.ComponentResourceOptions) {
     const aliases = [...(opts?.aliases ?? []), HOSTS_ALIAS];
     super("etcd:index:EtcdHosts", name, {}, componentOptions(name, { ...opts, aliases }));
+    assertShape(name, args);
     const { certificates, ca: _, caKey, rootPassword, ...others } = args;
     // The certificates can keep their dependencies, because they only reach HostRollout, which is never replaced.
     const keys = takeArguments(this, others);

@@ -3,6 +3,7 @@ import { isDecidingForIssuer, issuerRefOf, type ParsedIssuer, parseIssuer, secre
 import { isDeferred, mapInput } from "../arguments/inputs";
 import type { EtcdIssuerArgs } from "../arguments/issuer-args";
 import { warningText } from "../arguments/key-prefix";
+import { assertShape } from "../arguments/limits";
 import { takeArguments } from "../arguments/origins";
 import { type Args, type Reader, readArgs } from "../arguments/read-args";
 import { componentOptions } from "../options/component-options";
@@ -42,6 +43,7 @@ export class EtcdIssuer extends ObjectParent {
       {},
       componentOptions(name, withChildAliases("etcd:index:EtcdIssuer", name, opts)),
     );
+    assertShape(name, args);
     const reader: Reader<ParsedIssuer> = {
       component: name,
       parse: (known) => parseIssuer(name, known),

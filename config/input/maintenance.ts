@@ -1,6 +1,7 @@
 import * as z from "zod";
-import { type Check, fromJson, scalar, section, wholeNumber } from "../fields";
+import { type Check, scalar, section, wholeNumber } from "../fields";
 import { quantityValue } from "../formats";
+import { fromJson } from "../from-json";
 import { NOT_EMPTY } from "./certificate";
 
 const NOT_NEGATIVE: Check<number> = {

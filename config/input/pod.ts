@@ -1,5 +1,6 @@
 import * as z from "zod";
-import { type Check, check, flag, fromJson, list, mapOf, scalar, section, text, wholeNumber } from "../fields";
+import { type Check, check, flag, list, mapOf, scalar, section, text, wholeNumber } from "../fields";
+import { fromJson } from "../from-json";
 import { OBJECT_NAME } from "./certificate";
 import { KUBERNETES_TYPE } from "./constants";
 import { annotations, labels, nodeLabels } from "./metadata";

@@ -1,6 +1,6 @@
 import type * as z from "zod";
 import { withoutUndefined } from "../absent";
-import { fromJson } from "../fields";
+import { fromJson } from "../from-json";
 import { containsPrivateKey } from "../pem";
 import { ConfigError, type ConfigProblem, keyPath, problem, withoutContents } from "../problems";
 import { suggestion } from "../suggestion";

@@ -1,4 +1,5 @@
 import { X509Certificate } from "node:crypto";
+import { LIMITS } from "../limits";
 import { derParts, type ParsedKey, type Part } from "./der";
 import { holds, PemError, type Unusable } from "./faults";
 import { unparsedKey } from "./go-keys";
@@ -32,7 +33,7 @@ const LABELS: [RegExp, Unusable][] = [
 ];
 
 export function contentOf(file: SavedFile): Content {
-  const parts = partsOf(file);
+  const parts: Part[] = file.length > LIMITS.certificateSize ? ["tooLarge"] : partsOf(file);
   return {
     certificates: parts.filter((part): part is X509Certificate => part instanceof X509Certificate),
     keys: parts.filter((part): part is ParsedKey => typeof part === "object" && "key" in part),

@@ -1,3 +1,4 @@
+import { LIMITS, sizeText } from "../limits";
 import { type SavedFile, textOf } from "./text";
 
 /** An unusable certificate or key file. Neither the rule nor the fix quotes its content. */
@@ -59,6 +60,10 @@ export const UNUSABLE = {
     "Convert it with `keytool -importkeystore -deststoretype PKCS12`, and then with `openssl pkcs12 -nodes`",
   ],
   readAsText: ["binary data (DER or PKCS#12) that was damaged by reading it as text", "Pass the file in PEM or base64"],
+  tooLarge: [
+    `more than the limit of ${sizeText(LIMITS.certificateSize)}`,
+    "Supply only the certificates that are needed",
+  ],
   path: ["the name of a file", "Supply the content of that file, in PEM"],
 } as const satisfies Record<string, readonly [found: string, fix: string]>;
 

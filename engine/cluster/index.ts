@@ -9,6 +9,7 @@ export {
 } from "./claim-template";
 export { CALL_DEADLINE_MS, Cluster, type HostsCluster, isOnHosts, isOnKubernetes, type KubeCluster } from "./cluster";
 export { contains } from "./contains";
+export { copyingWorkload } from "./copying";
 export { blamedIn, CORRUPT, type Corruption, corruptionText, readCorruption } from "./corruption";
 export { isBeingDeleted } from "./deletion";
 export {
@@ -36,12 +37,14 @@ export { codeOf, Refusal, refuse } from "./refusal";
 export { type Replacement, type ReplacementRecord, readReplacement, writeReplacement } from "./replacement";
 export {
   type ClientRecord,
+  filesOf,
   type KnownCertificate,
   type RevocationList,
   type RevocationRecord,
   type Revocations,
   readRecord,
   readRevocations,
+  recordText,
   unexpired,
   writeList,
   writeRecord,
@@ -60,6 +63,7 @@ export {
   readDeletedBundle,
   readRevisions,
   restoreFromCopy,
+  revisionsInUse,
   signerOf,
   startedBundle,
   startedBundles,

@@ -1,5 +1,5 @@
 import { codedProblem, type LeafAlias } from "../../config";
-import { type ListFiles, revocationsOf } from "../../manifests";
+import { DATA_SIZE, type ListFiles, revocationsOf } from "../../manifests";
 import type { LiveWorkload } from "../ports";
 import { revocationList } from "../x509";
 import { platformPorts } from "./platform-ports";
@@ -100,7 +100,7 @@ function listIn(files: ListFiles | undefined): RevocationList | undefined {
   }
 }
 
-function filesOf(list: RevocationList): ListFiles {
+export function filesOf(list: RevocationList): ListFiles {
   return { json: JSON.stringify(list), crl: revocationList(list.revoked.map(({ serial }) => serial)) };
 }
 
@@ -115,8 +115,24 @@ export async function readRecord({ ports, spec }: NamedCluster): Promise<Revocat
   }
 }
 
-export function writeRecord({ ports, spec }: NamedCluster, { clients, list }: RevocationRecord): Promise<void> {
-  return platformPorts(ports).revocations.write(spec, JSON.stringify({ clients, list }));
+export function writeRecord({ ports, spec }: NamedCluster, record: RevocationRecord): Promise<void> {
+  return platformPorts(ports).revocations.write(spec, recordText(record));
+}
+
+/**
+ * Frequent renewals must not fill the record. So if it does not fit a ConfigMap, the client with the most certificates
+ * loses the older half of them, which then count as unseen.
+ */
+export function recordText({ clients, list }: RevocationRecord): string {
+  const text = JSON.stringify({ clients, list });
+  if (text.length < DATA_SIZE - 1024) return text;
+  const [most] = Object.entries(clients).sort(([, a], [, b]) => b!.certificates.length - a!.certificates.length);
+  const [alias, client] = most ?? [];
+  if (!client || client.certificates.length < 2) return text;
+  const half = client.certificates.length >> 1;
+  const ends = [client.unseenUntil ?? "", ...client.certificates.slice(0, half).map(({ expires }) => expires)];
+  const shorter = { ...client, certificates: client.certificates.slice(half), unseenUntil: ends.sort().at(-1) };
+  return recordText({ clients: { ...clients, [alias!]: shorter }, list });
 }
 
 /** Members that have the list read it at every handshake, so this takes effect for new connections. */

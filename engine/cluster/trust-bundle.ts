@@ -48,12 +48,26 @@ export function signerOf(leaf: SecretMaterial | undefined): string | undefined {
 }
 
 /**
- * Writes the trust bundle. Previous revisions, which members may still be running with, stay in the ConfigMap until
- * `pruneBundle`.
+ * Writes the trust bundle. Previous revisions stay in the ConfigMap until `pruneBundle`. With `members`, those that are
+ * not in use go at once, because each takes as much room as the bundle.
  */
-export async function writeBundle(cluster: NamedCluster, pem: string): Promise<void> {
-  const earlier = Object.entries((await readRevisions(cluster)) ?? {}).filter(([key]) => key !== TRUST_BUNDLE_KEY);
-  await storeOf(cluster).writeBundle(cluster.spec, renderTrustBundle(cluster.spec, pem, Object.fromEntries(earlier)));
+export async function writeBundle(cluster: NamedCluster, pem: string, members: Members = { pods: [] }): Promise<void> {
+  const earlier = revisionsInUse(await readRevisions(cluster), members);
+  await storeOf(cluster).writeBundle(cluster.spec, renderTrustBundle(cluster.spec, pem, earlier));
+}
+
+interface Members {
+  workload?: LiveWorkload | undefined;
+  pods: LivePod[];
+}
+
+/** The revisions that a member mounts, or would mount if it was recreated. Without a workload, any may be in use. */
+export function revisionsInUse(data: Record<string, string> = {}, { workload, pods }: Members): Record<string, string> {
+  const started = [workload?.templateAnnotations, ...pods.map((pod) => pod.annotations)];
+  const keys = started.map((annotations) => memberBundleKey(annotations?.[TRUST_REVISION] ?? ""));
+  return Object.fromEntries(
+    Object.entries(data).filter(([key]) => (workload ? keys.includes(key) : key !== TRUST_BUNDLE_KEY)),
+  );
 }
 
 /** Restores a deleted trust bundle from its backup copy. */
@@ -86,10 +100,7 @@ export function startedBundle(
  * The distinct trust bundles with which the members were started, and with which a recreated member would start. A
  * bundle that is not known is "".
  */
-export async function startedBundles(
-  cluster: NamedCluster,
-  { workload, pods }: { workload?: LiveWorkload | undefined; pods: LivePod[] },
-): Promise<string[]> {
+export async function startedBundles(cluster: NamedCluster, { workload, pods }: Members): Promise<string[]> {
   const data = await readRevisions(cluster);
   const started = [workload?.templateAnnotations, ...pods.map((pod) => pod.annotations)];
   const bundles = started.flatMap((annotations) =>

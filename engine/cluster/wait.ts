@@ -65,6 +65,8 @@ export async function waitFor<T>(options: WaitOptions, look: Poll<T>): Promise<T
     let cause: Error | undefined;
     const outcome = await look().catch((error: Error) => {
       if (options.only) expected(error, options.only);
+      if (isFailure(error, ...ANY_FAILURE) && error.rejection?.rule === "too-large")
+        throw new FatalError("ETCD_TOO_LARGE", error.message, { cause: error });
       // Report the failure, or it would look as if a member were slow.
       if (isFailure(error, ...ANY_FAILURE) && error.kind !== "no-answer" && error.message !== shown)
         options.show?.(`trying again: ${error.message}`);

@@ -31,6 +31,8 @@ export interface ApiRejection {
     | "openshift-scc"
     /** The pod's ServiceAccount or PriorityClass does not exist. */
     | "missing-object"
+    /** The object exceeds a size limit of Kubernetes or of its etcd. */
+    | "too-large"
     /** A webhook refuses every dry run, which says nothing about the object. */
     | "no-dry-run";
 }

@@ -33,6 +33,7 @@ import {
 import type { Trust } from "../x509";
 import { casNotIn, subjectsIn, unionOfKnown, withoutExpired } from "../x509";
 import { assumedCas } from "./assumed-cas";
+import { bundleSizeProblems } from "./bundle-size";
 import { predictCas } from "./predicted-cas";
 
 /** Finds the CAs of a spec's certificates. Undefined if a preview cannot know them. */
@@ -116,7 +117,9 @@ export const setBundle: Action<Trust> = {
     const { cluster, pods } = state.observation;
     if (steps.length > 0 && hasTlsMembers(state.observation))
       cluster.trusting(bundle.pem!).connect(pods.filter(({ ready }) => ready));
-    await writeBundle(running.cluster, bundle.pem!);
+    // Tools such as Reloader restart the members for any change of the ConfigMap. A host that is down shows no revision.
+    const prunes = steps.length > 0 && isOnKubernetes(cluster);
+    await writeBundle(running.cluster, bundle.pem!, prunes ? state.observation : undefined);
     if (steps.length > 0) await refreshApplications(running.cluster);
     for (const step of steps) running.journal.note(step, "CertificateSynced");
   },
@@ -150,8 +153,8 @@ function bundleSteps(state: Pick<State, "bundle" | "lacksBundle">, bundle: Trust
 }
 
 /**
- * Throws `Refusal` if the engine could not connect to the members during the move to these CAs. Returns warnings about
- * other clients. `probes` are the test certificates that the issuers have signed.
+ * Throws `Refusal` if these CAs do not fit, or if the engine could not connect to the members during the move to them.
+ * Returns warnings about other clients. `probes` are the test certificates that the issuers have signed.
  */
 async function proveTrust(
   update: Update,
@@ -160,6 +163,7 @@ async function proveTrust(
   probes: ComingLeaves = {},
 ): Promise<string[]> {
   const cluster = update.cluster.withSpec(spec);
+  if (trust) refuse(await bundleSizeProblems(update, trust));
   // On hosts, the certificates are arguments, and are tested before the update begins.
   if (!trust?.pem || !isOnKubernetes(cluster)) return [];
   const [{ observation, bundle }, given] = await Promise.all([update.live(), givenLeaves(cluster)]);

@@ -1,14 +1,6 @@
 import type { State } from "../action";
 import { awaitSharedFields, sharedManagers } from "../checks";
-import {
-  type Cluster,
-  isOnKubernetes,
-  lateChange,
-  pruneBundle,
-  readRevisions,
-  TemplateChanged,
-  watchersOf,
-} from "../cluster";
+import { type Cluster, isOnKubernetes, lateChange, pruneBundle, TemplateChanged, watchersOf } from "../cluster";
 import type { LiveWorkload } from "../ports";
 
 /* How the end of an update deals with other tools that change the members' template. */
@@ -24,16 +16,11 @@ export function withoutLateStamps(state: State): State {
   return { ...state, observation: { ...observation, pods: stamped } };
 }
 
-/** The trust bundle's keys after three CA rotations. */
-const MAX_KEYS = 8;
-
 /** Call this when every member runs the final template. */
 export async function tidyUp(cluster: Cluster, workload: LiveWorkload | undefined): Promise<void> {
   // Pulumi's apply would remove a stamp that kubectl has added during the restarts, which the members have by now.
   if (workload && isOnKubernetes(cluster) && sharedManagers(workload.object)) await awaitSharedFields(cluster);
   if (!cluster.spec.tls) return;
   // Removing unused revisions changes the ConfigMap, for which such a tool would ask for another rolling restart.
-  const isWatched = workload !== undefined && watchersOf(workload.object).length > 0;
-  if (isWatched && Object.keys((await readRevisions(cluster)) ?? {}).length <= MAX_KEYS) return;
-  await pruneBundle(cluster);
+  if (!workload || watchersOf(workload.object).length === 0) await pruneBundle(cluster);
 }

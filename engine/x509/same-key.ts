@@ -18,6 +18,8 @@ const LEAST_EXCHANGE_MS = 2 * DAY_MS;
 
 /** Whether both are certificates of the same CA, with the same constraints. */
 function isSameCa(a: X509Certificate, b: X509Certificate): boolean {
+  // Exporting a key is slow, and every CA of one bundle is compared with every CA of another.
+  if (a.subject !== b.subject) return false;
   return a.fingerprint256 === b.fingerprint256 || JSON.stringify(identityOf(a)) === JSON.stringify(identityOf(b));
 }
 

@@ -1,5 +1,5 @@
 import { type FailureCode, terms } from "../../../config";
-import { Failure, type FailureKind } from "../../ports";
+import { type ApiRejection, Failure, type FailureKind } from "../../ports";
 import { rejectionIn } from "./rejection";
 
 /** Why a call to Kubernetes failed. */
@@ -88,7 +88,9 @@ export class KubeError extends Failure {
     this.statusReason = details.statusReason;
     this.server = server;
     this.detail = detail;
-    if (reason === "Forbidden" || reason === "Invalid") this.rejection = rejectionIn(detail);
+    // A 413 may come from a proxy, in any words. The API server passes its etcd's refusal on as a 500.
+    const rejection: ApiRejection = { ...rejectionIn(detail), ...(status === 413 && { rule: "too-large" }) };
+    if (reason === "Forbidden" || reason === "Invalid" || rejection.rule === "too-large") this.rejection = rejection;
   }
 }
 

@@ -1,7 +1,8 @@
 import type { ApiRejection } from "../../ports";
 
-/** The API server reports all of these as Forbidden, so only the message distinguishes them. */
+/** The status codes of the API server do not distinguish these, only its messages do. */
 const RULES: [RegExp, ApiRejection["rule"]][] = [
+  [/Too long: .*\d{6,} (bytes|characters)|request (entity|is) too large|message larger than max/i, "too-large"],
   [/does not support dry run/, "no-dry-run"],
   [/error looking up service account|no PriorityClass with name|RuntimeClass "[^"]*" not found/, "missing-object"],
   [/exceeded quota.*requested: \S*(cpu|memory)/, "compute-quota"],

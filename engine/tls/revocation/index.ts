@@ -22,6 +22,7 @@ import {
   withSightings,
 } from "./record";
 import { mayStartGeneration, readSightings, removedClients } from "./sightings";
+import { listSizeProblems } from "./size";
 
 /*
  * A revocation has two steps. The first half notes which certificates a client has, before it gets a new one. The second
@@ -88,7 +89,7 @@ const READING = "the clients' certificates to be read";
 
 async function problemsOf(
   update: Update,
-  { noted, sightings, revoked }: Seen,
+  { noted, sightings, revoked, due }: Seen,
   isFinal = false,
 ): Promise<CodedProblem[]> {
   const { spec } = update.request;
@@ -96,6 +97,7 @@ async function problemsOf(
   return [
     ...enforcementProblems(spec),
     ...spentKeyProblems(update, noted, sightings),
+    ...(due.some(({ certificates }) => certificates.length > 0) ? await listSizeProblems(update, revoked) : []),
     ...(await collisionProblems(update, revoked, isFinal)),
   ];
 }

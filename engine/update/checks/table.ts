@@ -1,3 +1,4 @@
+import { checkLedgerSize, checkLimits } from "../../checks";
 import { mentionFreeSpace } from "../../operations/defragment";
 import { checkOldMembers, mentionOldMembers } from "../../operations/migrate";
 import { mentionSparedClaims } from "../../operations/move";
@@ -23,11 +24,13 @@ import * as start from "./start";
 export const CHECKS: Row[] = [
   onKubernetes(start.warnOfForeignClaims, "name known"),
   onKubernetes(start.checkPermissions, "before first half"),
+  everywhere(checkLimits, "before any write", "before second half"),
   onKubernetes(start.checkKeptHistory, "before any write"),
   onKubernetes(start.checkExposure, "before any write"),
   onKubernetes(start.checkStrangers, "before any write", "before first half"),
   onKubernetes(start.checkGivenSecrets, "before first half"),
   onKubernetes(start.checkNeededObjects, "before second half"),
+  onKubernetes(checkLedgerSize, "before first half", "before second half"),
 
   onHosts(hosts.checkTools, "before any write"),
   onHosts(hosts.checkStrangers, "hosts read"),

@@ -21,6 +21,7 @@ import { closedBootstrap, finalStage, objectKey, openBootstrap } from "../../../
 import { EngineKilled } from "./faults";
 import { provideSecrets } from "./given";
 import { SimulatedKube } from "./kube-port";
+import { assertFits, withLastApplied } from "./object-size";
 import { Scenario } from "./scenario";
 
 export const BASE = { name: "db", namespace: "data", version: "3.7.3", rollout: { stepTimeout: "2m" } };
@@ -45,6 +46,8 @@ export class GitOpsStory extends Scenario {
   /** `kubectl` applies at once and dies with the command. `argo` applies after `reviewMs`, and prunes. */
   pipeline = "kubectl";
   reviewMs = 3000;
+  /** Whether the pipeline keeps a copy of each object in an annotation, as without `--server-side`. */
+  isClientSide = false;
   /** Whether `argo` applies no further commit until the members are ready, as with sync waves. */
   hasWaves = false;
   private isSyncing = false;
@@ -139,7 +142,9 @@ export class GitOpsStory extends Scenario {
     watch();
   }
 
-  private applyOne(kube, object) {
+  private applyOne(kube, rendered) {
+    const object = this.isClientSide ? withLastApplied(rendered) : rendered;
+    assertFits(object);
     if (!isKept(object)) return kube.apply(object.kind === "StatefulSet" ? this.patch(object) : object);
     this.kept.set(objectKey(object), object.kind === "PersistentVolumeClaim" ? this.bound(object) : object);
     if (object.spec?.ca)

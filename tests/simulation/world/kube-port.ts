@@ -12,6 +12,7 @@ import { type KubeObject, labels } from "../../../manifests";
 import type { CertificateObject } from "./cert-manager";
 import { assertConventions, patchedMetadata } from "./conventions";
 import { frozen } from "./frozen";
+import { assertFits } from "./object-size";
 import { OLD } from "./old-set";
 import { addOwners, garbage } from "./owners";
 import { configMapsOf, livePod, podObject, secretsOf } from "./pods";
@@ -77,6 +78,7 @@ export class SimulatedKube implements KubePort {
   async apply(object: KubeObject, options: ApplyOptions = {}) {
     if (!options.fieldManager && !(object.kind === "Pod" && "ownerReferences" in object.metadata))
       assertConventions(this.world, object);
+    assertFits(object);
     if (options.dryRun) return object.kind === "Pod" ? this.world.room.admit(object) : frozen(object);
     const { kind } = object;
     if (kind === this.world.workload?.object.kind && object.metadata.name === this.world.spec.name)

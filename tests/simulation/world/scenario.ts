@@ -343,7 +343,7 @@ export class Scenario {
         return issuer && splitPem(givenCa(issuer.authority.certificate, issuer.habits));
       }),
       ...Object.values(tls.secrets ?? {}).map((name) => secrets.get(name)?.ca),
-      ...tls.trustedCAs.map((ca) => ("pem" in ca ? ca.pem : undefined)),
+      ...tls.trustedCAs.flatMap((ca) => ("pem" in ca ? splitPem(ca.pem) : [])),
     ];
     // Of a CA that was renewed with the same key either certificate does.
     const distinct = new Map(sources.flatMap((ca) => (ca ? [[certificatesOfCa(ca)[0]!.trim(), ca] as const] : [])));

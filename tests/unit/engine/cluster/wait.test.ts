@@ -1,3 +1,4 @@
+import { KubeError, reasonOfStatus } from "../../../../engine/adapters/kubernetes/error";
 import { DeadlineError, FatalError, overdue, waitFor } from "../../../../engine/cluster/wait";
 import { type Clock, Failure, type FailureKind } from "../../../../engine/ports";
 
@@ -112,4 +113,26 @@ test.each([
   ["unreached", "ETCD_KUBE_UNREACHABLE"],
 ] as const)("a timeout after calls that failed as %s has the code %s", async (kind, failureCode) => {
   await expect(waitFor(options(), () => Promise.reject(new Failure(kind, "")))).rejects.toMatchObject({ failureCode });
+});
+
+test.each([
+  [422, 'ConfigMap "etcd-lock" is invalid: []: Too long: may not be more than 1048576 bytes', 0],
+  [422, "metadata.annotations: Too long: must have at most 262144 bytes", 0],
+  [413, "<html>", 0],
+  [500, "etcdserver: request is too large", 0],
+  [500, "rpc error: code = ResourceExhausted desc = trying to send message larger than max (3000000 vs. 2097152)", 0],
+  [500, "failed calling webhook", 4],
+])("after a %i with the text %s, a write is sent %i more times", async (status, detail, more) => {
+  const error = new KubeError({
+    reason: reasonOfStatus(status),
+    status,
+    detail,
+    server: "",
+    verb: "apply",
+    object: "",
+  });
+  const write = jest.fn().mockRejectedValue(error);
+  const failureCode = more === 0 ? "ETCD_TOO_LARGE" : "ETCD_KUBE_ERROR";
+  await expect(waitFor(options(), write)).rejects.toMatchObject({ failureCode });
+  expect(write).toHaveBeenCalledTimes(1 + more);
 });

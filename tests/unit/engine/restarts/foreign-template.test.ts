@@ -65,11 +65,9 @@ test("a tool that watches the trust bundle causes no further restart, and the bu
   await operator.succeeds(issuer("ca-b"));
   await expectNothingLeft(operator);
   expect(restarts()).toBe(6);
-  const kept = Object.fromEntries([..."abcdefgh"].map((key) => [`ca-${key}.crt`, data()["ca.crt"]]));
-  const bundle = operator.world.configMaps.get("db-trust-bundle");
-  operator.world.configMaps.set("db-trust-bundle", { ...bundle, data: { ...kept, ...data() } });
-  await operator.succeeds(RESTART);
-  expect(Object.keys(data())).toHaveLength(2);
+  await operator.succeeds(issuer("ca-a"));
+  await expectNothingLeft(operator);
+  expect([restarts(), Object.keys(data()).length]).toEqual([12, 3]);
 });
 
 test("a tool that never stops is named, and one update is enough once it ignores the workload", async () => {

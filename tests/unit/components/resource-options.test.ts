@@ -159,10 +159,11 @@ describe("protect", () => {
   ])("in the state of %s the former CA of hosts", async (_, outputs, kept) => {
     const stem = "urn:pulumi:test::shop::etcd:index:EtcdHosts";
     const certificate = { validityPeriodHours: 100, earlyRenewalHours: 10, subject: { commonName: "ca" } };
+    const [key, signed] = ["tls:index/privateKey:PrivateKey", "tls:index/selfSignedCert:SelfSignedCert"];
     state = {
-      [`${stem}::etcd`]: { outputs },
-      [`${stem}$tls:index/privateKey:PrivateKey::etcd-ca-1`]: { outputs: { algorithm: "ED25519" } },
-      [`${stem}$tls:index/selfSignedCert:SelfSignedCert::etcd-ca-1`]: { outputs: certificate },
+      [`${stem}::etcd`]: { type: "etcd:index:EtcdHosts", outputs },
+      [`${stem}$${key}::etcd-ca-1`]: { type: key, outputs: { algorithm: "ED25519" } },
+      [`${stem}$${signed}::etcd-ca-1`]: { type: signed, outputs: certificate },
     };
     expect(await protectedIn(hosts({ protect: true }))).toEqual(["HostRollout"]);
     expect(made.filter(({ name }) => name === "etcd-ca-1")).toHaveLength(kept);

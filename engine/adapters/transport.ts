@@ -1,5 +1,6 @@
 import type { Duplex } from "node:stream";
 import type { FailureKind, PodAddress } from "../ports";
+import type { Pause } from "./pause";
 
 /** Opens connections to pods. */
 export interface Transport {
@@ -23,6 +24,8 @@ export class TransportError extends Error {
 /** The connection to the cluster failed, which says nothing about the pod. */
 export class LineError extends TransportError {
   override readonly kind = "unreached";
+  /** Present if the server has asked to wait before the next connection. */
+  pause?: Pause;
 }
 
 /** The user lacks permission to connect to pods. */

@@ -1,3 +1,4 @@
+import { performance } from "node:perf_hooks";
 import type { CallOptions } from "@grpc/grpc-js";
 import type { Etcd3 } from "etcd3";
 import { CLIENT_PORT } from "../../../config";
@@ -20,6 +21,7 @@ import {
   tolerate,
 } from "../../ports";
 import type { Memory } from "../memory";
+import { PATIENCE_MS } from "../pause";
 import { LineError, type Transport } from "../transport";
 import { changeAccounts, readAccounts } from "./accounts";
 import { Channels } from "./channels";
@@ -302,13 +304,14 @@ export class EtcdAdapter implements EtcdPort {
   }
 
   async #ask<T>(question: unknown[] | undefined, ask: () => Promise<T>): Promise<T> {
+    const pauseLimit = performance.now() + PATIENCE_MS;
     for (let attempt = 1; ; attempt++) {
       try {
         return await (this.#memory && question ? this.#memory.recall(question, ask) : ask());
       } catch (error) {
         const { cause } = error as Error;
         if (!(cause instanceof LineError)) throw error;
-        if (attempt < ATTEMPTS) continue;
+        if (attempt < ATTEMPTS && (!cause.pause || (await cause.pause.endsBy(pauseLimit)))) continue;
         throw new Failure(
           "unreached",
           `the connection to the Kubernetes API server keeps failing, so the state of the members is not known (${cause.message}). Check the network, and that proxies allow WebSockets`,

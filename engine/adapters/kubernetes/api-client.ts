@@ -1,5 +1,7 @@
 import { performance } from "node:perf_hooks";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Memory } from "../memory";
+import { PATIENCE_MS } from "../pause";
 import type { ApiServer } from "./api-server";
 import type { Answer } from "./connections";
 import { KubeError, reasonOfStatus } from "./error";
@@ -19,8 +21,10 @@ export interface ApiRequest {
   object: string;
   /** HTTP statuses that are retried. Default 429, 500, 502, 503, 504. Broken connections are always retried. */
   retryOn?: readonly number[];
-  /** Never retry. */
+  /** Never retry, unless the server has asked for that. */
   once?: boolean;
+  /** Fail instead of waiting if the server has asked for a pause. */
+  isUrgent?: boolean;
   /** See `HttpRequest`. */
   untilData?: boolean;
   /** Shrinks the response before it is cached. */
@@ -39,7 +43,12 @@ export interface ApiClientOptions {
 /** Server-side apply answers with status 500, not 400, if a field of the body has the wrong type. */
 const malformedPatch = /^failed to (create typed patch|convert new) object/;
 
-type Outcome = { value: unknown } | { error: KubeError; retry: boolean; retryAfterMs?: number };
+/** The server has asked for a longer pause than the request can wait. This says nothing about the request itself. */
+export class PausedError extends KubeError {
+  override readonly kind = "unreached";
+}
+
+type Outcome = { value: unknown } | { error: KubeError; retry: boolean } | "paused";
 
 /**
  * Sends JSON to a Kubernetes API server, with time limits, retries and errors that name the object.
@@ -91,14 +100,25 @@ export class ApiClient {
   }
 
   async #repeat<T>(request: ApiRequest): Promise<T> {
-    const giveUpAt = performance.now() + this.#retryBudgetMs + this.#way.roundTrip.allowanceMs;
+    const [pause, start] = [this.#way.pauses.requests, performance.now()];
+    let giveUpAt = start + this.#retryBudgetMs + this.#way.roundTrip.allowanceMs;
+    // A change gets no extra time, because the Lease and the reads that it relies on are getting older.
+    const pauseLimit = request.isUrgent ? start : isRead(request) ? start + PATIENCE_MS : giveUpAt;
     for (let attempt = 0; ; attempt++) {
+      if (pause.isOn) {
+        if (!(await pause.endsBy(pauseLimit))) {
+          const { verb, object } = request;
+          throw new PausedError({ ...pause.cause, reason: "Other", server: this.server, verb, object });
+        }
+        if (isRead(request)) giveUpAt = performance.now() + this.#retryBudgetMs;
+      }
       const left = Math.ceil(giveUpAt - performance.now());
       const outcome = await this.#attempt(request, Math.max(1_000, Math.min(this.#timeoutMs, left)));
+      if (outcome === "paused") continue;
       if ("value" in outcome) return (request.trim ? request.trim(outcome.value) : outcome.value) as T;
-      const delay = outcome.retryAfterMs ?? backoff(attempt);
+      const delay = backoff(attempt);
       if (request.once || !outcome.retry || performance.now() + delay >= giveUpAt) throw outcome.error;
-      await new Promise((resolve) => setTimeout(resolve, delay));
+      await sleep(delay);
     }
   }
 
@@ -137,21 +157,16 @@ export class ApiClient {
 
   #statusOutcome(request: ApiRequest, answer: Answer): Outcome {
     const { status, headers, text } = answer;
-    const { message, reason } = serverStatus(text);
+    const { message, reason, details } = serverStatus(text);
+    const detail = redact(message, request.body);
+    // A disruption budget's 429 concerns only one pod, and its fixed 10 s are far more than the budget needs to catch up.
+    const isOfBudget =
+      Array.isArray(details?.causes) && details.causes.some((cause) => cause?.reason === "DisruptionBudget");
+    if (!isOfBudget && this.#way.pauses.requests.note(status, headers, detail)) return "paused";
     const malformed = status === 500 && malformedPatch.test(message);
-    const seconds = Number(headers["retry-after"]);
-    const wait =
-      headers["retry-after"] !== undefined && Number.isFinite(seconds) ? { retryAfterMs: seconds * 1_000 } : {};
     return {
-      error: this.#error(
-        request,
-        malformed ? "Invalid" : reasonOfStatus(status),
-        redact(message, request.body),
-        status,
-        reason,
-      ),
+      error: this.#error(request, malformed ? "Invalid" : reasonOfStatus(status), detail, status, reason),
       retry: !malformed && (request.retryOn ?? [429, 500, 502, 503, 504]).includes(status),
-      ...wait,
     };
   }
 
@@ -185,11 +200,17 @@ function isRead({ method, path, query }: ApiRequest): boolean {
   return method === "GET" || query?.dryRun !== undefined || path.startsWith("/apis/authorization.k8s.io/");
 }
 
+interface Status {
+  message: string;
+  reason?: string;
+  details?: { causes?: { reason?: string }[] };
+}
+
 /** Parses the API server's Status object. For any other response, uses the start of the text as the message. */
-function serverStatus(text: string): { message: string; reason?: string | undefined } {
+function serverStatus(text: string): Status {
   try {
-    const { message, reason } = JSON.parse(text) as { message?: string; reason?: string };
-    if (message) return { message, reason };
+    const status = JSON.parse(text) as Status;
+    if (status.message) return status;
   } catch {
     // A proxy or load balancer answers in HTML or plain text.
   }

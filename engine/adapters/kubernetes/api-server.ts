@@ -1,5 +1,6 @@
 import type { Agent } from "node:http";
 import { performance } from "node:perf_hooks";
+import { Pause } from "../pause";
 import { RoundTrip } from "../round-trip";
 import { type Answer, Connections, type HttpRequest } from "./connections";
 import type { KubeCluster, KubeUser } from "./kubeconfig-file";
@@ -14,6 +15,8 @@ export class ApiServer {
   readonly proxy: string | undefined;
   readonly login: Login;
   readonly roundTrip = new RoundTrip();
+  /** Separate, because the API server's flow control does not apply to port-forwards. */
+  readonly pauses = { requests: new Pause(), portForwards: new Pause() };
   /** Whether this run has changed the cluster. A run that only reads needs no more port-forwards after its first ones. */
   hasWritten = false;
   #kept: { settings: string; connections: Connections } | undefined;

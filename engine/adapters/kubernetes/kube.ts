@@ -16,7 +16,7 @@ import type {
 import type { KubeDeleting } from "../../ports/deleting";
 import type { KubeStopping } from "../../ports/stopping";
 import type { Memory } from "../memory";
-import { ApiClient, type ApiClientOptions, type ApiRequest } from "./api-client";
+import { ApiClient, type ApiClientOptions, type ApiRequest, PausedError } from "./api-client";
 import type { ApiServer } from "./api-server";
 import { Discovery, type Resource, resourcePath } from "./discovery";
 import { KubeError } from "./error";
@@ -318,12 +318,14 @@ export class KubeAdapter implements KubePort, KubeStopping, KubeDeleting {
     subresource: string,
     request: Omit<ApiRequest, "path" | "object">,
   ): Promise<boolean> {
-    const isLive = async () => (await this.get("v1", "Pod", namespace, pod))?.metadata.uid === uid;
+    // After a pause, the caller must check the members again.
+    const target = { path: podPath(namespace, pod), object: label("Pod", namespace, pod), isUrgent: true };
+    const isLive = async () =>
+      (await this.#api.find<KubeObject>({ ...target, method: "GET", verb: "get" }))?.metadata.uid === uid;
     // An eviction that fails on the uid would still use up the disruption budget for two minutes.
     if (!this.#lasting.pods.wasJustListed(uid) && !(await isLive())) return false;
-    const path = `${podPath(namespace, pod)}${subresource}`;
     try {
-      await this.#api.request({ ...request, path, object: label("Pod", namespace, pod) });
+      await this.#api.request({ ...request, ...target, path: target.path + subresource });
       return true;
     } catch (error) {
       if (!(error instanceof KubeError)) throw error;
@@ -373,7 +375,8 @@ function eviction(namespace: string, name: string, uid?: string): Omit<ApiReques
  * errors, has no reason.
  */
 function isOfBudget(error: unknown): boolean {
-  return error instanceof KubeError && (error.status === 429 || (error.status === 500 && !error.statusReason));
+  if (!(error instanceof KubeError) || error instanceof PausedError) return false;
+  return error.status === 429 || (error.status === 500 && !error.statusReason);
 }
 
 function podPath(namespace: string, pod: string): string {

@@ -50,7 +50,8 @@ export class MemberPods {
     const request = requestFor("watch", place, selector);
     const query = { ...request.query, watch: "true", resourceVersion, timeoutSeconds: "1" };
     try {
-      await Promise.all([api.request({ ...request, query, once: true, untilData: true }), sleep(SHORTEST_WATCH_MS)]);
+      const watch = { ...request, query, once: true, isUrgent: true, untilData: true };
+      await Promise.all([api.request(watch), sleep(SHORTEST_WATCH_MS)]);
       return true;
     } catch (error) {
       if (!(error instanceof KubeError)) throw error;

@@ -2,6 +2,7 @@ import type { ClientRequest, IncomingMessage } from "node:http";
 import { Duplex } from "node:stream";
 import { text } from "node:stream/consumers";
 import WebSocket from "ws";
+import type { Pause } from "../pause";
 import { ForbiddenLine, LineError, TransportError } from "../transport";
 import type { ApiServer } from "./api-server";
 import { grant } from "./error";
@@ -70,6 +71,8 @@ export class PodStream extends Duplex {
   }
 
   async #open(server: ApiServer, url: string, timeoutMs: number): Promise<void> {
+    // Waiting here would use up the caller's deadline, and make the member look slow.
+    if (server.pauses.portForwards.isOn) throw this.#paused(server.pauses.portForwards);
     let isAsked = false;
     // The request is sent once the connection is established. From then on, a timeout may be the fault of the pod's
     // node.
@@ -110,7 +113,13 @@ export class PodStream extends Duplex {
   async #refusal(server: ApiServer, response: IncomingMessage): Promise<TransportError> {
     if (response.statusCode === 401) server.login.renew();
     const { why, Kind } = await readRefusal(response);
-    return this.#error(why, Kind);
+    const pause = server.pauses.portForwards;
+    const isPaused = Kind === LineError && pause.note(response.statusCode ?? 0, response.headers, why);
+    return isPaused ? this.#paused(pause) : this.#error(why, Kind);
+  }
+
+  #paused(pause: Pause): TransportError {
+    return Object.assign(this.#error(pause.cause.detail, LineError), { pause });
   }
 
   #error(why: string, Kind = TransportError): TransportError {

@@ -12,6 +12,7 @@ interface Refusal {
   status: number;
   type: string;
   body: string;
+  retryAfter?: number;
 }
 
 export function statusObject(status: number, message: string): Refusal {
@@ -43,9 +44,10 @@ export class FakePortForward {
     const pod = /\/pods\/([^/]+)\/portforward/.exec(request.url!)?.[1];
     const port = this.pods.get(pod ?? "");
     if (port === undefined || this.refusal) {
-      const { status, type, body } = this.refusal ?? statusObject(404, `pods "${pod}" not found`);
+      const { status, type, body, retryAfter } = this.refusal ?? statusObject(404, `pods "${pod}" not found`);
       const head = `content-type: ${type}\r\nconnection: close\r\ncontent-length: ${body.length}`;
-      socket.end(`HTTP/1.1 ${status} Refused\r\n${head}\r\n\r\n${body}`);
+      const wait = retryAfter ? `retry-after: ${retryAfter}\r\n` : "";
+      socket.end(`HTTP/1.1 ${status} Refused\r\n${wait}${head}\r\n\r\n${body}`);
       return;
     }
     const digest = createHash("sha1").update(

@@ -28,7 +28,7 @@ import type { ObjectParent } from "../resources/object-parent";
 import { findOwner } from "../resources/own-state";
 import { declarePrerequisites } from "../resources/prerequisites";
 import { ResourceGroup } from "../resources/resource-group";
-import { stackName } from "../resources/rollout-outputs";
+import { stackName } from "../resources/stack-name";
 import { mountedSpec, type RolloutSpec } from "../state/rollout-spec";
 import { declareAuthentication } from "./authentication";
 import { declareBackup, declareBackupClaim } from "./backup";

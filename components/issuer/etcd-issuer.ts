@@ -15,7 +15,7 @@ import { connectionOf, providerRef } from "../resources/connection";
 import { dependingOn } from "../resources/depending-on";
 import { replacesNamespace } from "../resources/namespace-origin";
 import { ObjectParent } from "../resources/object-parent";
-import { stackName } from "../resources/rollout-outputs";
+import { stackName } from "../resources/stack-name";
 import { ISSUER_LOSS } from "../state/deletable-namespace";
 import type { IssuerReference } from "../state/outputs";
 import { keepProtectedGenerations, settledMark } from "../upgrade/protect";

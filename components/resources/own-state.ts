@@ -3,7 +3,7 @@ import { CodedError, keyName, withCode, wrapWarning } from "../../config";
 import { runError } from "../arguments/run-error";
 import { upgrade } from "../upgrade/state";
 import { ifPresent } from "./known";
-import { stackName } from "./rollout-outputs";
+import { stackName } from "./stack-name";
 
 type Fields = Record<string, unknown>;
 

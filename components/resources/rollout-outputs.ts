@@ -4,20 +4,6 @@ import { knownOf } from "./known";
 
 type RolloutOutputs = { [Field in keyof LastOperation]-?: pulumi.Output<LastOperation[Field]> };
 
-/** Organization, project and stack. */
-export function stackName(): string {
-  return `${organization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
-}
-
-/** A typical `setMocks` call sets no organization. */
-function organization(): string {
-  try {
-    return pulumi.getOrganization();
-  } catch {
-    return "organization";
-  }
-}
-
 /** Collects the outputs of a rollout. */
 export function lastOperation(rollout: RolloutOutputs): pulumi.Output<LastOperation> {
   return pulumi.output({

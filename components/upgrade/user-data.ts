@@ -6,7 +6,7 @@ import type { HandedLeaves } from "../hosts/declared-tls";
 import { HOST_ROLLOUT } from "../hosts/renamed-hosts";
 import { stateIfReadable } from "../resources/own-state";
 import { recordedChildren } from "../resources/recorded-children";
-import { stackName } from "../resources/rollout-outputs";
+import { stackName } from "../resources/stack-name";
 import { appliesNothing } from "../state/cli-command";
 import { exportState } from "../state/exported";
 import { partsOf } from "../state/machines";

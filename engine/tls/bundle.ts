@@ -136,7 +136,7 @@ export async function restoreBundle(update: Update): Promise<void> {
 
 /** The note for a preview that cannot see the issuer's CA. */
 const UNKNOWN_CA =
-  "whether the issuer's CA is new is not known until the update asks the issuer; if it is new, the members restart to trust it, and again to drop the old one";
+  "the preview cannot tell whether the issuer has a new CA. If it does, the members restart twice: to trust the new CA, and to drop the old one";
 
 function bundleSteps(state: Pick<State, "bundle" | "lacksBundle">, bundle: Trust): PlanStep[] {
   const live = state.lacksBundle ? undefined : state.bundle;

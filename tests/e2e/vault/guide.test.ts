@@ -86,7 +86,7 @@ describeOnCluster("three members with users, and the role of docs/vault.md", () 
     name: "root",
     edit: ({ stack }) => stack.set({ "etcd:tls.issuerRef.name": "without-root" }),
     trusts: () => second().ca("pki_int"),
-    says: ["not known until the update asks the issuer"],
+    says: ["cannot tell whether the issuer has a new CA"],
     unforeseen: /^(trust bundle:|widen:|settle:)/,
     onlyGo: true,
   });

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { lastOperation, stackName } from "../../../components/resources/rollout-outputs";
+import { lastOperation } from "../../../components/resources/rollout-outputs";
 import type { LastOperation } from "../../../components/state/outputs";
 import { recorded } from "../commands/timeline/fixtures";
 
@@ -20,9 +20,4 @@ test.each([true, false])("the timeline is put out, as a saved plan demands (prev
 test("a preview leaves it out if the state has none, which looks like an unknown one", async () => {
   const { __timeline: _, ...others } = recorded().lastOperation;
   expect(await output({ ...others, __timeline: pulumi.unknown }, true)).toEqual(others);
-});
-
-test("a stack has a name under mocks without an organization", async () => {
-  await pulumi.runtime.setMocks({ newResource: () => ({ id: "", state: {} }), call: () => ({}) }, "shop", "test");
-  expect(stackName()).toBe("organization/shop/test");
 });

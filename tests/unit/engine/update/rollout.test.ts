@@ -234,7 +234,7 @@ describe("an issuer whose CA cannot be seen", () => {
   test("leads to a note if members run TLS: the preview does not know whether the CA is new", async () => {
     const { trust } = await unseen(tls, await Scenario.settled(tls));
     expect(trust.plan).toEqual(["ask Issuer ca-a for its CA"]);
-    expect(trust.notes.join()).toContain("is not known until the update asks the issuer");
+    expect(trust.notes.join()).toContain("cannot tell whether the issuer has a new CA");
   });
 
   test("leads to no note if no member runs TLS, and the walk is planned", async () => {

@@ -33,7 +33,7 @@ export function gitOpsPort(kube: KubePort, spec: EtcdSpec, locked: LockedObjects
   const patchWorkload = async (patch: KubeObject, options: ApplyOptions): Promise<unknown> => {
     const { replicas } = (patch.spec ?? {}) as { replicas?: number };
     if (replicas !== undefined) return locked.put([scaledWorkload(locked.lock, replicas)], scaleText(replicas));
-    // Earlier releases recorded a replacement on the workload itself.
+    // The workload's own annotations override the record, so a replacement that is there must end there.
     const live = await kube.workload(spec);
     if (live && readReplacement(live).replacing) return kube.apply(patch, options);
     return locked.note({ annotations: patch.metadata.annotations });

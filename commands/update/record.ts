@@ -1,4 +1,5 @@
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
+import { assertReadable, FORMAT } from "../../config";
 import { NOT_PRUNED } from "../../construct/appliers";
 import type { Lock } from "../../construct/lock";
 import type { KubePort, LiveWorkload, Named, UpdateState } from "../../engine";
@@ -38,7 +39,10 @@ export async function readRecord(kube: KubePort, { name, namespace }: Named): Pr
   const { data, binaryData } = ((await kube.get("v1", "ConfigMap", namespace, recordName(name))) ?? {}) as Content;
   const base64 = binaryData?.[PACKED_KEY];
   const text = base64 ? brotliDecompressSync(Buffer.from(base64, "base64")).toString() : data?.[KEY];
-  return text === undefined ? undefined : (JSON.parse(text) as UpdateRecord);
+  if (text === undefined) return undefined;
+  const { format, ...record } = JSON.parse(text) as UpdateRecord & { format?: unknown };
+  assertReadable(format, `ConfigMap ${namespace}/${recordName(name)}`);
+  return record;
 }
 
 /** The workload owns the record, so that Kubernetes deletes them together. */
@@ -51,5 +55,6 @@ export async function writeRecord(kube: KubePort, record: UpdateRecord, { object
     annotations: NOT_PRUNED,
     ownerReferences: [{ apiVersion: object.apiVersion, kind: object.kind, name: spec.name, uid }],
   };
-  await kube.apply({ apiVersion: "v1", kind: "ConfigMap", metadata, ...contentOf(JSON.stringify(record)) });
+  const content = contentOf(JSON.stringify({ format: FORMAT, ...record }));
+  await kube.apply({ apiVersion: "v1", kind: "ConfigMap", metadata, ...content });
 }

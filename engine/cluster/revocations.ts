@@ -1,4 +1,4 @@
-import { codedProblem, type LeafAlias } from "../../config";
+import { assertReadable, CodedError, codedProblem, FORMAT, type LeafAlias } from "../../config";
 import { DATA_SIZE, type ListFiles, revocationsOf } from "../../manifests";
 import type { LiveWorkload } from "../ports";
 import { revocationList } from "../x509";
@@ -106,9 +106,13 @@ export function filesOf(list: RevocationList): ListFiles {
 
 export async function readRecord({ ports, spec }: NamedCluster): Promise<RevocationRecord | undefined> {
   const { text, place } = await platformPorts(ports).revocations.read(spec);
+  if (text === undefined) return undefined;
   try {
-    return text === undefined ? undefined : { clients: {}, ...(JSON.parse(text) as object) };
+    const { format, ...record } = JSON.parse(text) as { format?: unknown };
+    assertReadable(format, place);
+    return { clients: {}, ...record };
   } catch (error) {
+    if (error instanceof CodedError) throw error;
     const rule = `the record of client certificates in ${place} cannot be read (${(error as Error).message})`;
     const fix = "Undo the edit. If you delete it instead, updates cannot revoke the certificates that only it lists";
     throw new Refusal([codedProblem("ETCD_STATE_UNREADABLE", "name", spec.name, rule, fix)]);
@@ -124,7 +128,7 @@ export function writeRecord({ ports, spec }: NamedCluster, record: RevocationRec
  * loses the older half of them, which then count as unseen.
  */
 export function recordText({ clients, list }: RevocationRecord): string {
-  const text = JSON.stringify({ clients, list });
+  const text = JSON.stringify({ format: FORMAT, clients, list });
   if (text.length < DATA_SIZE - 1024) return text;
   const [most] = Object.entries(clients).sort(([, a], [, b]) => b!.certificates.length - a!.certificates.length);
   const [alias, client] = most ?? [];

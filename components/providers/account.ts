@@ -1,4 +1,5 @@
-import { type KubePorts, mayOnlyRead } from "../../engine";
+import { access } from "../../engine/driver";
+import type { KubePorts } from "../../engine/ports";
 import type { CommonInputs } from "./base";
 import type { Session } from "./session";
 
@@ -11,6 +12,6 @@ export async function isReadOnlyPreview(
 ): Promise<boolean> {
   if (!dryRun) return false;
   const key = JSON.stringify([connection, namespace]);
-  if (!readers.has(key)) readers.set(key, mayOnlyRead(ports, namespace));
+  if (!readers.has(key)) readers.set(key, access.mayOnlyRead(ports, namespace));
   return readers.get(key)!;
 }

@@ -1,4 +1,5 @@
-import { type Findings, type Named, type Ports, warnOfOtherUpdate } from "../../engine";
+import { access, type Findings } from "../../engine/driver";
+import type { Named, Ports } from "../../engine/ports";
 import type { CommonInputs } from "./base";
 import type { Session } from "./session";
 
@@ -15,5 +16,5 @@ export function announce(
 export async function announceOtherUpdate(ports: Ports, cluster: Named, session: Session): Promise<void> {
   if (session.hasReadLease) return;
   session.hasReadLease = true;
-  await warnOfOtherUpdate(ports, cluster);
+  await access.warnOfOtherUpdate(ports, cluster);
 }

@@ -1,18 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { ConfigError, type EtcdSpec, FORMAT, PULUMI_TERMS, pathName, useTerms } from "../../config";
-import {
-  Cluster,
-  codeOf,
-  failureText,
-  isNeededLater,
-  missingPrerequisites,
-  type OwnerClaim,
-  type Ports,
-  type RecordedObjects,
-  Refusal,
-  tolerate,
-  viewOf,
-} from "../../engine";
+import { ConfigError, type EtcdSpec, FORMAT, PULUMI_TERMS, useTerms } from "../../config";
+import { access, codeOf, failureText, type RecordedObjects, Refusal } from "../../engine/driver";
+import { tolerate } from "../../engine/ports";
 import type { AlteredObject } from "../state/altered";
 import { appliesNothing } from "../state/cli-command";
 import { isUnknown, toWire, UNKNOWN, wireName } from "../state/wire";
@@ -187,7 +176,7 @@ export function provider<I extends CommonInputs, P>(
         if (!read) return before;
         return (await mayDeleteUnreachable(before, () => open(before)))
           ? undefined
-          : read(viewOf(await open(before)), before);
+          : read(access.viewOf(await open(before)), before);
       };
       const after = await refresh().catch(failWithCode);
       if (after) refreshed.set(before.resourceUrn, methods.drifted?.(before, after as I) ?? false);
@@ -306,7 +295,10 @@ export function ifKnown<T>(value: T): T | undefined {
 }
 
 /** The owner that claims the cluster. The first preview does not know the owner's ID, so it uses the previous owner. */
-export function claimOf(olds: { owner?: string }, { owner, adopt }: { owner: string; adopt?: string }): OwnerClaim {
+export function claimOf(
+  olds: { owner?: string },
+  { owner, adopt }: { owner: string; adopt?: string },
+): { owner: string; previousOwner?: string; adopt?: string } {
   return { owner: ifKnown(owner) ?? olds.owner ?? "not known yet", previousOwner: olds.owner, adopt };
 }
 
@@ -319,27 +311,4 @@ export interface AwaitingInputs extends CommonInputs {
   awaits?: boolean;
   /** See `UpdateRequest`. `check` removes it from the inputs. */
   createsNoObjects?: boolean;
-}
-
-/**
- * In a preview, returns a note for each missing prerequisite that the program may create. If the plan can be made without
- * them, the notes go to `tell` instead and the result is empty. An update refuses, as Prerequisites has already waited.
- */
-export async function pendingPrerequisites(
-  ports: Ports,
-  { spec, awaits, dryRun }: AwaitingInputs,
-  tell?: (notes: string[]) => void,
-): Promise<string[]> {
-  // The plan has better advice for a host that does not answer.
-  if (!awaits || (spec.hosts && !dryRun)) return [];
-  const missing = await missingPrerequisites(new Cluster(ports, spec));
-  if (!dryRun && missing.length > 0) throw new Refusal(missing);
-  const demand = spec.hosts
-    ? "The hosts must be ready when the update needs them"
-    : "It must exist when the update needs it";
-  const notes = missing.map(({ path, rule }) => `${pathName(path)}: ${rule}. ${demand}`);
-  if (missing.some((each) => !isNeededLater(each, spec)))
-    return notes.map((note) => `${note}; the remaining steps are planned during the update`);
-  if (notes.length > 0) tell?.(notes);
-  return [];
 }

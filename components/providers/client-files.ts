@@ -1,5 +1,6 @@
-import { applicationOf, certificateOf, type EtcdSpec, keyName, type LeafAlias } from "../../config";
-import { Cluster, type PlanStep } from "../../engine";
+import { applicationOf, type EtcdSpec, keyName, type LeafAlias } from "../../config";
+import { secrets } from "../../engine/driver";
+import type { PlanStep } from "../../engine/ports";
 import { type CommonInputs, UNKNOWN } from "./base";
 import type { ProviderPorts } from "./ports";
 import type { KubeMethods } from "./read-only";
@@ -24,11 +25,7 @@ export const clientFiles: KubeMethods<FilesInputs> = {
 
   async check(ports, olds, news, session): Promise<Files> {
     if (news.dryRun) return predictFiles(ports, olds, news, session);
-    const cluster = new Cluster(ports, news.spec);
-    return cluster.wait("ETCD_PREREQUISITE_MISSING", `Secret ${secretOf(news)}`, async () => {
-      const done = filesOf(await cluster.secret(secretOf(news)));
-      return done ? { done } : "it has no certificate yet";
-    });
+    return filesOf(await secrets.awaitIssued(ports, news.spec, news.alias))!;
   },
 
   checkReadOnly: (ports, olds, news, session) => predictFiles(ports, olds, news, session, filesOf(olds)),
@@ -48,11 +45,7 @@ async function predictFiles(
 ): Promise<Files> {
   if (olds.certificate && changesCaAtOnce(whole?.steps ?? [])) ports.report.warn(lateCopy(news.alias));
   if (!renewals || renewals.issued.includes(news.alias)) return COMING;
-  return filesOf(await new Cluster(ports, news.spec).secret(secretOf(news))) ?? unseen;
-}
-
-function secretOf({ spec, alias }: FilesInputs): string {
-  return certificateOf(spec.tls, alias)!.secretName;
+  return filesOf(await secrets.read(ports, news.spec, news.alias)) ?? unseen;
 }
 
 function filesOf({ certificate, key }: Partial<Files> = {}): Files | undefined {

@@ -1,5 +1,6 @@
-import { type KubePorts, Refusal } from "../../engine";
 import type { ClusterAccess } from "../../engine/adapters";
+import { Refusal } from "../../engine/driver";
+import type { KubePorts } from "../../engine/ports";
 
 /** Settings of a provider of `@pulumi/kubernetes`. */
 export interface ProviderSettings extends ClusterAccess {

@@ -1,7 +1,6 @@
 import { type Alias, type EtcdSpec, same } from "../../config";
-import { Cluster, copyGiven, differs, wantedCopy } from "../../engine";
-import { fingerprint } from "../../manifests";
-import { type AwaitingInputs, pendingPrerequisites } from "./base";
+import { prerequisites, secrets } from "../../engine/driver";
+import type { AwaitingInputs } from "./base";
 import { type HeldSecret, secretMethods } from "./held-secret";
 
 interface CopyInputs extends HeldSecret, AwaitingInputs {
@@ -16,13 +15,8 @@ interface CopyInputs extends HeldSecret, AwaitingInputs {
 /** Copies the user's Secrets. Their content never reaches Pulumi's state. */
 export const copiedSecret = secretMethods<CopyInputs>({
   async check(ports, _olds, news) {
-    if ((await pendingPrerequisites(ports, news)).length > 0) return { current: false };
-    const cluster = new Cluster(ports, news.spec);
-    const wanted = await wantedCopy(cluster, news.alias);
-    const current = !(await differs(cluster, wanted));
-    // Fingerprint an up-to-date copy as it is: its text may contain empty lines, and the state has that fingerprint.
-    const kept = current ? await cluster.secret(wanted.secretName) : undefined;
-    return { fingerprint: fingerprint((kept ?? wanted.material).certificate), current };
+    if ((await prerequisites.pending(ports, news)).length > 0) return { current: false };
+    return secrets.checkCopy(ports, news.spec, news.alias);
   },
 
   async checkReadOnly(_ports, olds, news) {
@@ -32,8 +26,8 @@ export const copiedSecret = secretMethods<CopyInputs>({
 
   diff: (olds, news) => olds.fingerprint !== news.fingerprint || news.current === false,
 
-  async apply(ports, _olds, { spec, alias }) {
-    const { material } = await copyGiven(new Cluster(ports, spec), alias);
-    return { fingerprint: fingerprint(material.certificate), current: true };
-  },
+  apply: async (ports, _olds, { spec, alias }) => ({
+    fingerprint: await secrets.copy(ports, spec, alias),
+    current: true,
+  }),
 });

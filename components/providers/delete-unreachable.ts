@@ -1,6 +1,6 @@
 import { CodedError } from "../../config";
-import { ANY_FAILURE, expected, type KubePorts } from "../../engine";
 import { type ClusterAccess, isAbsent, KubeError, loadKubeConfig } from "../../engine/adapters";
+import { ANY_FAILURE, expected, type KubePorts } from "../../engine/ports";
 import { configuredAccess } from "./access";
 import type { Connection } from "./connection";
 import { EngineReport } from "./report";

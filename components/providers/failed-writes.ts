@@ -1,5 +1,5 @@
 import { same } from "../../config";
-import { expected, tolerate } from "../../engine";
+import { expected, tolerate } from "../../engine/ports";
 import { fullName, type KubeObject } from "../../manifests";
 import { type AlteredObject, differencesByName } from "../state/altered";
 import { isReadOnlyPreview } from "./account";

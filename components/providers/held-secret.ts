@@ -1,4 +1,4 @@
-import { type CertificateSecret, claimSecret, markInstance, releaseIssuedSecret, releaseSecret } from "../../engine";
+import { type CertificateSecret, releaseIssuedSecret, secrets } from "../../engine/driver";
 import type { CommonInputs } from "./base";
 import type { ProviderPorts } from "./ports";
 import { aroundChecks, type KubeMethods } from "./read-only";
@@ -16,7 +16,7 @@ export function secretMethods<I extends HeldSecret>({ apply, ...methods }: Secre
     replacing: ["namespace", "secretName", "certificateName"],
     check: async () => ({}),
     diff: () => false,
-    delete: releaseSecret,
+    delete: secrets.release,
     ...methods,
 
     /** Marks the Secret with this instance of the resource, so that an older instance does not delete it. */
@@ -24,12 +24,15 @@ export function secretMethods<I extends HeldSecret>({ apply, ...methods }: Secre
       async apply(ports: ProviderPorts, olds: Partial<I>, news: I, session: Session) {
         const outputs = await apply(ports, olds, news, session);
         const secret = { kind: "Secret", namespace: news.namespace, name: news.secretName } as const;
-        return { ...outputs, instance: await markInstance(ports, secret, (olds as { instance?: string }).instance) };
+        return {
+          ...outputs,
+          instance: await secrets.markInstance(ports, secret, (olds as { instance?: string }).instance),
+        };
       },
     }),
   };
   return aroundChecks(all, (check) => async (ports, olds, news, session) => {
-    if (olds.secretName !== news.secretName) await claimSecret(ports, news);
+    if (olds.secretName !== news.secretName) await secrets.claim(ports, news);
     return check(ports, olds, news, session);
   });
 }

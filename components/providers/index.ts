@@ -4,7 +4,7 @@ import { guardingMachines } from "./machines/guard";
 import { guardPorts } from "./machines/guard-ports";
 import { portsFor } from "./ports";
 
-export type { ExistingObject, ExistingObjects, RecordedObjects } from "../../engine";
+export type { ExistingObject, ExistingObjects, RecordedObjects } from "../../engine/driver";
 export type { RecordedState } from "./base";
 export type { Connection } from "./connection";
 export { hostPrerequisites };

@@ -1,15 +1,5 @@
-import { CodedError, changedCaProblems, type IssuerSpec, movedCaProblem, same, withoutCode } from "../../config";
-import {
-  deletedObjects,
-  findExisting,
-  foreignIssuerProblems,
-  issuerInUseProblems,
-  keepForeignFields,
-  ownIssuerProblems,
-  Refusal,
-  releaseIssuedSecret,
-  tolerate,
-} from "../../engine";
+import { CodedError, type IssuerSpec, movedCaProblem, same, withoutCode } from "../../config";
+import { type ExistingObjects, issuer as engine, Refusal, releaseIssuedSecret } from "../../engine/driver";
 import { renderOwnedIssuer } from "../../manifests";
 import { ISSUER_LOSS } from "../state/deletable-namespace";
 import { renamedText } from "../state/renamed";
@@ -41,6 +31,8 @@ interface IssuerInputs extends HeldSecret, Preflight {
   knownAs?: string;
   /** Present if the state has only other generations. `check` removes it from the inputs. */
   former?: FormerRoute;
+  /** Set by `check`: the objects that Pulumi imports, or has imported. */
+  existing?: ExistingObjects | undefined;
   /** Set by `check`: the objects that were deleted outside Pulumi. */
   drift?: string[];
   /** Set by `check`, for policies: the CA that is replaced because the issuer's name changes. */
@@ -74,37 +66,11 @@ export const issuerSecret = secretMethods<IssuerInputs>({
     if (route.stop) return route;
     if (news.replacesNamespace && (await key())) throw namespaceRefusal(news.namespace, ISSUER_LOSS);
     const isNew = olds.secretName !== news.secretName || olds.namespace !== news.namespace;
-    const isShared = isNew && stack !== undefined;
-    const previous = isShared && last.secretName !== news.secretName ? last.secretName : undefined;
-    const [found, foreign, inUse] = await Promise.all([
-      // If a cluster's own issuer has lost its signer, the cluster reports that without blocking the update.
-      ownIssuerProblems(ports, issuer, path, stack === undefined && same(olds.issuer, issuer)),
-      isShared ? foreignIssuerProblems(ports, issuer, stack) : [],
-      previous &&
-        news.recorded &&
-        issuerInUseProblems(ports, { ...(olds.issuer ?? issuer), secretName: previous }, news.recorded.names).catch(
-          // The update checks this again, with its own account.
-          dryRun ? tolerate("not-found", "forbidden") : tolerate("not-found"),
-        ),
-    ]);
-    const problems = [
-      ...(olds.issuer ? changedCaProblems(olds.issuer, issuer, path).map(withoutCode) : []),
-      ...found.filter(({ missing }) => !(missing && awaits && dryRun)),
-      ...foreign,
-      ...(inUse || []),
-    ];
-    if (problems.length > 0) throw new Refusal(problems);
-    const objects = renderOwnedIssuer(issuer, stack);
-    const [drift, existing, failedWrites] = await Promise.all([
-      // An update that stopped at this resource may not have created the objects yet.
-      isNew || olds.stop ? [] : deletedObjects(ports, objects),
-      findExisting(ports, objects, { recorded: news.recorded, before: olds.existing, isNew }),
-      findFailedWrites(ports, objects, { ...news, dryRun }, session),
-    ]);
-    if (dryRun === false) await keepForeignFields(ports, objects, news.recorded);
-    // An update with `--refresh` recreates the objects right after this check.
-    for (const line of drift) ports.report.warn(dryRun ? line : `${line}, unless this is such an update`);
-    return { ...route, existing, failedWrites, replaces, ...(drift.length > 0 && { drift }) };
+    const replacedSecret = last.secretName === news.secretName ? undefined : last.secretName;
+    const request = { issuer, path, stack, isNew, replacedSecret, wasStopped: Boolean(olds.stop), awaits };
+    const found = await engine.check(ports, olds, { ...request, isPreview: dryRun, recorded: news.recorded });
+    const failedWrites = await findFailedWrites(ports, renderOwnedIssuer(issuer, stack), { ...news, dryRun }, session);
+    return { ...route, ...found, failedWrites, replaces };
   },
 
   veto: (_outputs, { replacesNamespace, namespace }) =>

@@ -1,15 +1,4 @@
-import { CodedError, headlessServiceName } from "../../config";
-import {
-  assertCorrectContext,
-  Cluster,
-  deletedObjects,
-  early,
-  type Labelling,
-  labellingPort,
-  tolerate,
-  unprunedPort,
-} from "../../engine";
-import { renderServices } from "../../manifests";
+import { access, early } from "../../engine/driver";
 import { announceOtherUpdate } from "./announce";
 import { authentication } from "./authentication";
 import type { AwaitingInputs } from "./base";
@@ -64,9 +53,12 @@ export function kubernetesProviders(
 
 /** Adds metadata to written objects. A LeafSecret has no spec, so it passes `commonMetadata` and the cluster's name. */
 function withLabelling(ports: ProviderPorts, inputs: CommonInputs, session: Session): ProviderPorts {
-  const labelling = (inputs.spec ?? { name: inputs.cluster, commonMetadata: inputs.commonMetadata }) as Labelling;
+  const labelling = (inputs.spec ?? {
+    name: inputs.cluster,
+    commonMetadata: inputs.commonMetadata,
+  }) as access.Labelling;
   const view = ports.view && { view: () => withLabelling(ports.view!(), inputs, session) };
-  return { ...ports, ...view, kube: labellingPort(unprunedPort(ports.kube), labelling, session.recorded) };
+  return { ...ports, ...view, kube: access.writingPort(ports.kube, labelling, session.recorded) };
 }
 
 /**
@@ -76,28 +68,10 @@ function withLabelling(ports: ProviderPorts, inputs: CommonInputs, session: Sess
 function withClusterChecks<I extends AwaitingInputs>(methods: KubeMethods<I>): KubeMethods<I> {
   return aroundChecks(methods, (check) => async (ports, olds, news, session) => {
     const warned = news.dryRun && announceOtherUpdate(ports, news.spec, session);
-    const demanded = early(assertReachableCluster(ports, olds, news));
+    const demanded = olds.spec && early(access.assertReachable(ports, olds.spec, news.dryRun));
     const found = early(check(ports, olds, news, session));
     await warned;
     await demanded;
     return found;
   });
-}
-
-/** Throws unless this context has the cluster from the state, and restarted members could find each other. */
-async function assertReachableCluster(
-  ports: ProviderPorts,
-  { spec }: Partial<AwaitingInputs>,
-  { dryRun }: AwaitingInputs,
-): Promise<void> {
-  if (!spec) return;
-  // A preview cannot tell whether Pulumi is about to recreate the Service.
-  const needed = dryRun
-    ? []
-    : renderServices(spec).filter(({ metadata }) => metadata.name === headlessServiceName(spec));
-  const [, missing] = await Promise.all([
-    assertCorrectContext(new Cluster(ports, spec)),
-    deletedObjects(ports, needed).catch(tolerate("forbidden")),
-  ]);
-  if (missing?.length) throw new CodedError("ETCD_CHANGED_EXTERNALLY", missing.join("\n"));
 }

@@ -1,8 +1,8 @@
 import { CodedError } from "../../config";
-import { differs, type LeafSecret, writeOwnLeaf } from "../../engine";
+import { secrets } from "../../engine/driver";
+import type { LeafSecret } from "../../engine/ports";
 import { UNKNOWN } from "./base";
 import { type HeldSecret, secretMethods } from "./held-secret";
-import { awaitValidity } from "./validity";
 
 interface LeafInputs extends HeldSecret {
   /** Name of the etcd cluster. */
@@ -18,9 +18,11 @@ interface LeafInputs extends HeldSecret {
 /** Writes certificates of the cluster's own CA into Secrets, once the members trust that CA. */
 export const leafSecret = secretMethods<LeafInputs>({
   async check(ports, olds, { certificate, dryRun }) {
-    await awaitValidity(ports, { news: [certificate], olds: [olds.certificate], key: "tls.rotate", dryRun });
+    await secrets.awaitValidity(ports, { news: [certificate], olds: [olds.certificate], key: "tls.rotate", dryRun });
     if (olds.certificate === undefined) return { intact: false };
-    return { intact: !(await differs({ ports, spec: clusterOf(olds as LeafInputs) }, leafOf(olds as LeafInputs))) };
+    return {
+      intact: !(await secrets.differs({ ports, spec: clusterOf(olds as LeafInputs) }, leafOf(olds as LeafInputs))),
+    };
   },
 
   checkReadOnly: async (_ports, olds) => ({ intact: olds.certificate !== undefined }),
@@ -33,7 +35,7 @@ export const leafSecret = secretMethods<LeafInputs>({
   async apply(ports, _olds, news) {
     if ([news.certificate, news.key, news.ca].includes(UNKNOWN))
       throw new CodedError("ETCD_PARTIAL_UPDATE", "the certificate is not known yet");
-    await writeOwnLeaf({ ports, spec: clusterOf(news) }, leafOf(news));
+    await secrets.writeOwnLeaf({ ports, spec: clusterOf(news) }, leafOf(news));
     return { intact: true };
   },
 });

@@ -1,27 +1,10 @@
-import { type EtcdSpec, type LeafAlias, maintainsUsers, same } from "../../config";
-import {
-  Cluster,
-  type ComingRenewals,
-  type FoundTrustExpiry,
-  finishUpdate,
-  isMigrating,
-  isStale,
-  type KubeCluster,
-  keptBundle,
-  leaveMigration,
-  predictTrustExpiry,
-  Refusal,
-  type RevocationRecord,
-  readableLifetimes,
-  readDates,
-  reportStatus,
-} from "../../engine";
+import { type EtcdSpec, type LeafAlias, maintainsUsers } from "../../config";
+import { membership as engine, hasWork, migration, Refusal, type RevocationRecord } from "../../engine/driver";
 import { nearOutagesOutput } from "../state/near-outages";
 import type { NearOutages } from "../state/outputs";
 import { UNMARKED_MIGRATION } from "../upgrade/unrecorded";
 import { configProtectsMigration, holder } from "./access";
 import type { CommonInputs } from "./base";
-import { deleteMarks, mark, readMarks } from "./migration-marks";
 import { assertStillOwner } from "./ownership";
 import type { ProviderPorts } from "./ports";
 import type { KubeMethods } from "./read-only";
@@ -40,7 +23,7 @@ interface MembershipInputs extends CommonInputs {
   /** The certificates whose files the program has copied with `client().files()`. */
   copied?: LeafAlias[];
   /** Set by `check`: when trust expires, as of this check. */
-  horizon?: FoundTrustExpiry | undefined;
+  horizon?: engine.FoundTrustExpiry | undefined;
   /** An output: when trust expires, as of the last update or refresh. */
   trustHoldsUntil?: string;
   /** An output: imminent outages that the last update found and did not prevent. */
@@ -62,10 +45,10 @@ export const membership: KubeMethods<MembershipInputs> = {
   // Also update if the stored dates are stale or an outage was recorded, so that neither they nor the alert built from
   // them outlive a problem that has been fixed.
   diff: (olds, news) =>
-    needsVerification(olds, news) ||
+    hasWork(olds, news) ||
     (news.drift ?? []).length > 0 ||
     olds.outages !== undefined ||
-    isStale(olds.trustHoldsUntil, news.horizon),
+    engine.isStale(olds.trustHoldsUntil, news.horizon),
 
   isLast: ({ spec }) => !maintainsUsers(spec),
 
@@ -78,7 +61,7 @@ export const membership: KubeMethods<MembershipInputs> = {
       due,
       outages,
       revocations = olds.revocations,
-    } = await finishUpdate(new Cluster(ports, spec), {
+    } = await engine.finish(ports, spec, {
       previous: olds.spec,
       hadSteps: Boolean(whole?.steps.length),
       copied,
@@ -94,8 +77,8 @@ export const membership: KubeMethods<MembershipInputs> = {
       revocations,
       outages: nearOutagesOutput(outages, ports.clock.machine()),
     };
-    if (spec.migrate) return { ...outputs, instance: await mark(ports, spec, "membership", olds.instance) };
-    if (!olds.spec || olds.spec.migrate) await deleteMarks(ports, spec);
+    if (spec.migrate) return { ...outputs, instance: await migration.mark(ports, spec, "membership", olds.instance) };
+    if (!olds.spec || olds.spec.migrate) await migration.deleteMarks(ports, spec);
     return outputs;
   },
 
@@ -106,15 +89,15 @@ export const membership: KubeMethods<MembershipInputs> = {
   async delete(ports, outputs) {
     const { spec, instance } = outputs;
     await assertStillOwner(ports, spec, outputs);
-    if (!(await isMigrating(ports, spec))) return;
-    const marks = await readMarks(ports, spec);
+    if (!(await migration.isMigrating(ports, spec))) return;
+    const marks = await migration.readMarks(ports, spec);
     if (marks?.membership !== undefined && marks.membership !== instance) return;
     if (!marks && configProtectsMigration()) throw new Refusal([UNMARKED_MIGRATION]);
-    await leaveMigration(ports, spec, holder);
+    await migration.leave(ports, spec, holder);
   },
 
   /** A refresh updates the dates: cert-manager renews certificates between updates, and snapshots are taken. */
-  read: async (ports, outputs) => ({ ...outputs, ...(await readDates(new Cluster(ports, outputs.spec))) }),
+  read: async (ports, outputs) => ({ ...outputs, ...(await engine.dates(ports, outputs.spec)) }),
 };
 
 async function checkStatus(
@@ -124,29 +107,15 @@ async function checkStatus(
   news: MembershipInputs,
   { renewals, onlyReconnects, command }: Session,
 ): Promise<object> {
-  const cluster = new Cluster(ports, news.spec);
-  const hasWork = !onlyReconnects && needsVerification(olds, news);
+  const isDue = !onlyReconnects && hasWork(olds, news);
   const facts = { previous: olds.spec, copied: news.copied, isPreview: news.dryRun === true, isReadOnly };
-  const [predicted, { drift, outages, horizon, due }] = await Promise.all([
-    predictOutputs(cluster, renewals),
-    reportStatus(cluster, { ...facts, hasWork, renewals }),
-  ]);
-  if (!news.dryRun && !hasWork) command.logOf(news.resourceUrn)?.setDue(due);
+  const { predicted, drift, outages, horizon, due } = await engine.check(ports, news.spec, {
+    ...facts,
+    hasWork: isDue,
+    renewals,
+  });
+  if (!news.dryRun && !isDue) command.logOf(news.resourceUrn)?.setDue(due);
+  // When a resource changes, a preview uses its inputs as its outputs and treats all other outputs as unknown, so
+  // everything that uses them would appear to change. Predicted outputs are hidden inputs, which saved plans lack.
   return { ...predicted, horizon, drift: [...drift, ...outages] };
-}
-
-/**
- * When a resource changes, a preview uses its inputs as its outputs and treats all other outputs as unknown, so
- * everything that uses them would appear to change. To avoid that, the check adds the outputs that it can predict to
- * the inputs, as hidden fields, which saved plans do not contain.
- */
-async function predictOutputs(cluster: KubeCluster, renewals: ComingRenewals | undefined): Promise<object> {
-  const caBundle = await keptBundle(cluster, renewals);
-  if (!caBundle || !renewals) return {};
-  return { caBundle, comingHorizon: predictTrustExpiry(cluster, await readableLifetimes(cluster), renewals) };
-}
-
-/** Whether there was a rollout since the last verification, or the spec has changed. */
-function needsVerification(olds: Partial<MembershipInputs>, news: MembershipInputs): boolean {
-  return olds.rolloutCompletedAt !== news.rolloutCompletedAt || !same(olds.spec, news.spec);
 }

@@ -1,5 +1,5 @@
 import { withoutCode } from "../../config";
-import { Refusal } from "../../engine";
+import { Refusal } from "../../engine/driver";
 import { deletableNamespaceProblem } from "../state/deletable-namespace";
 import { exportState } from "../state/exported";
 

@@ -1,5 +1,5 @@
 import { CodedError, type EtcdSpec } from "../../config";
-import { isOurs } from "../../engine";
+import { identity } from "../../engine/driver";
 import { fullName, OWNER } from "../../manifests";
 import { isOwnerByName } from "../upgrade/unrecorded";
 import type { CommonInputs, Methods } from "./base";
@@ -24,7 +24,7 @@ export async function assertStillOwner(
   const workload = await ports.kube.workload(place as EtcdSpec);
   if (!workload) return;
   const live = workload.annotations[OWNER];
-  if (live && (owner ? isOurs(live, { owner }) : isOwnerByName(live, resourceUrn))) return;
+  if (live && (owner ? identity.isOurs(live, { owner }) : isOwnerByName(live, resourceUrn))) return;
   const component = resourceUrn.replace(/\$pulumi-nodejs:dynamic\/etcd:\w+::/, "::");
   const renamed = owner ? "" : " If you have only renamed this stack, run pulumi up first.";
   throw new CodedError(

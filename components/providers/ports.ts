@@ -1,5 +1,4 @@
 import type { EtcdSpec } from "../../config";
-import { Cluster, early, type KubePorts, readAhead } from "../../engine";
 import {
   EtcdAdapter,
   KubeAdapter,
@@ -11,6 +10,8 @@ import {
   SystemClock,
   WorkloadEvents,
 } from "../../engine/adapters";
+import { access, early } from "../../engine/driver";
+import type { KubePorts } from "../../engine/ports";
 import { configuredAccess } from "./access";
 import { isReadOnlyPreview } from "./account";
 import { isUnknown, type Viewing } from "./base";
@@ -69,7 +70,7 @@ export async function portsFor(resource: Resource, session: Session): Promise<Pr
   session.hasReadAhead = true;
   const readIfAllowed = async (): Promise<void> => {
     // A read-only account would be denied most of these requests.
-    if (!(await isReadOnlyPreview(all, resource, spec.namespace, session))) await readAhead(new Cluster(all, spec));
+    if (!(await isReadOnlyPreview(all, resource, spec.namespace, session))) await access.prefetch(all, spec);
   };
   const read = (): void => void early(readIfAllowed());
   // Prefetch later: Pulumi starts the Kubernetes provider only after Identity has responded, and reads would delay that.

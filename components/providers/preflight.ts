@@ -1,6 +1,5 @@
 import { CodedError, keyName, same, withCode } from "../../config";
-import { type ExistingObjects, type LiveWorkload, otherOwners, sharedManagers, type WorkloadPlace } from "../../engine";
-import { OWNER } from "../../manifests";
+import type { WorkloadPlace } from "../../engine/ports";
 import { configuredAccess } from "./access";
 import type { CommonInputs } from "./base";
 import type { ProviderPorts } from "./ports";
@@ -18,14 +17,6 @@ export interface Preflight {
   route?: Route;
   /** Why the program must stop. Unlike a failed check, this lets the state record the new route. */
   stop?: string;
-  /** Whether another tool has ever owned fields that updates change. */
-  contested?: boolean;
-  /** Whether this update reclaims fields from another field manager. */
-  reclaims?: boolean;
-  /** Whether the workload's field managers must be rearranged before the next write. This alone triggers no update. */
-  shares?: boolean;
-  /** The objects that Pulumi imports, or has imported. */
-  existing?: ExistingObjects | undefined;
   /** See `findFailedWrites`. */
   failedWrites?: string[] | undefined;
 }
@@ -53,27 +44,6 @@ export async function checkRoute(
   // Later checks distinguish a wrong context from a cluster that is being recreated.
   if (news.dryRun && !(await existsHere())) return { route };
   throw new CodedError("ETCD_PROVIDER_CHANGED", reroutedText(route));
-}
-
-export function reviewWorkload(
-  ports: ProviderPorts,
-  place: WorkloadPlace,
-  workload: LiveWorkload | undefined,
-  olds: Inputs,
-  news: Inputs,
-): Preflight {
-  const name = `${place.workload.kind} ${place.namespace}/${place.name}`;
-  // After a refused first install, the state has an owner, but has never had a workload.
-  const wasCreated = olds.ownerId !== undefined && news.recorded?.names.includes(name) !== false;
-  if (!workload && wasCreated && same(olds.place ?? place, place) && ports.server)
-    ports.report.warn(`${name} does not exist at ${ports.server}. If it should, is this the right context?`);
-  // Rollout's checks refuse a workload without an owner.
-  if (workload?.annotations[OWNER] === undefined) return {};
-  const { copiedBy, isEdited } = otherOwners(workload.object, news.coming);
-  const reclaims = copiedBy.length > 0;
-  if (reclaims && news.dryRun) ports.report.plan([`reclaim the fields of ${name} from ${copiedBy.join(", ")}`]);
-  const shares = sharedManagers(workload.object) && { shares: true };
-  return { ...((reclaims || isEdited) && { contested: true, reclaims }), ...shares };
 }
 
 /**

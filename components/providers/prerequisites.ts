@@ -1,13 +1,6 @@
 import type { HostsAccess } from "../../config";
-import {
-  ANY_FAILURE,
-  awaitPrerequisites,
-  Cluster,
-  DeadlineError,
-  missingPrerequisites,
-  type Ports,
-  tolerate,
-} from "../../engine";
+import { prerequisites as engine } from "../../engine/driver";
+import type { Ports } from "../../engine/ports";
 import type { AwaitingInputs, Methods } from "./base";
 import type { EngineReport } from "./report";
 
@@ -30,9 +23,7 @@ export const prerequisites: Methods<PrerequisitesInputs, Ports & { report: Pick<
 
   async check(ports, _olds, { spec, access }) {
     // While a host is marked `gone`, no host is contacted.
-    if (access?.hosts.some(({ gone }) => gone)) return { waits: false };
-    const missing = await missingPrerequisites(new Cluster(ports, spec)).catch(tolerate(...ANY_FAILURE));
-    return { waits: Boolean(missing?.length) };
+    return { waits: !access?.hosts.some(({ gone }) => gone) && (await engine.isAnyMissing(ports, spec)) };
   },
 
   inputsWithoutPlan: () => ({ waits: true }),
@@ -42,10 +33,7 @@ export const prerequisites: Methods<PrerequisitesInputs, Ports & { report: Pick<
   needsApply: ({ waits }) => waits === true,
 
   async apply(ports, _olds, { spec }) {
-    await awaitPrerequisites(new Cluster(ports, spec)).catch((error: unknown) => {
-      if (!(error instanceof DeadlineError)) throw error;
-      ports.report.plan([error.message]);
-    });
+    await engine.wait(ports, spec);
     return {};
   },
 };

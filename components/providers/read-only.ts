@@ -1,4 +1,4 @@
-import { readOnlyPorts } from "../../engine";
+import { access } from "../../engine/driver";
 import { isReadOnlyPreview } from "./account";
 import type { CommonInputs, Methods } from "./base";
 import type { ProviderPorts } from "./ports";
@@ -26,7 +26,7 @@ export function forReaders<I extends CommonInputs>(methods: KubeMethods<I>): Met
     async check(ports, olds, news, session) {
       const namespace = (news.spec as { namespace: string } | undefined)?.namespace ?? (news.namespace as string);
       return (await isReadOnlyPreview(ports, news, namespace, session))
-        ? checkReadOnly(readOnlyPorts(ports), olds, news, session)
+        ? checkReadOnly(access.readOnlyPorts(ports), olds, news, session)
         : check(ports, olds, news, session);
     },
   };

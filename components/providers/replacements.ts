@@ -1,5 +1,5 @@
 import { codedProblem } from "../../config";
-import { Refusal } from "../../engine";
+import { Refusal } from "../../engine/driver";
 
 /** Refuses to replace the Namespace resource that the `namespace` argument comes from. */
 export function namespaceRefusal(namespace: string, loss: string): Refusal {

@@ -1,5 +1,6 @@
 import { wrap, wrapWarning } from "../../config";
-import { doneText, type PlanStep, type ReportPort, type StepReport } from "../../engine";
+import { doneText } from "../../engine/driver";
+import type { PlanStep, ReportPort, StepReport } from "../../engine/ports";
 import { type LogLine, log } from "./engine-log";
 import { publishPlan, publishProgress, publishStart } from "./step-channel";
 import type { UpdateLog } from "./update-log";

@@ -1,40 +1,25 @@
 import { type EtcdSpec, type PemLeaf, same, type TlsSpec } from "../../config";
 import {
-  Cluster,
   type Cost,
-  early,
-  forgetCluster,
-  isGone,
-  joinHalves,
-  type KubeCluster,
-  previewReadOnly,
-  previewRollout,
+  hasWork,
+  prerequisites,
   type RevocationRecord,
-  type RolloutRequest,
-  readPodDefaults,
-  recordedText,
-  renewalsOf,
-  reportPlan,
-  runRollout,
   type SecretVersions,
+  secondHalf,
+  secrets,
   unknownCost,
-  warnOfKnownBugs,
   withDestructive,
-  withLiveBackupClaim,
-  withLiveMigration,
-  withoutMember,
-} from "../../engine";
+} from "../../engine/driver";
 import type { LastOperation, WorkloadChange } from "../state/outputs";
 import { declaredSpec, type RolloutSpec } from "../state/rollout-spec";
 import { holder } from "./access";
 import { announce } from "./announce";
-import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites, UNKNOWN } from "./base";
+import { type AwaitingInputs, claimOf, ifKnown, isUnknown, UNKNOWN } from "./base";
 import { isReconnected } from "./connection";
 import { type LastRun, lastRun } from "./last-run";
 import type { ProviderPorts } from "./ports";
 import type { KubeMethods } from "./read-only";
 import type { Session } from "./session";
-import { awaitValidity } from "./validity";
 
 interface RolloutInputs extends AwaitingInputs, LastRun {
   spec: RolloutSpec;
@@ -84,17 +69,17 @@ export const rollout: KubeMethods<RolloutInputs> = {
 
   async check(ports, olds, news, session) {
     const [held, last] = [news.formerLeaf?.certificate, olds.formerLeaf?.certificate];
-    await awaitValidity(ports, { news: [held], olds: [last], key: "tls.rotate", dryRun: news.dryRun });
+    await secrets.awaitValidity(ports, { news: [held], olds: [last], key: "tls.rotate", dryRun: news.dryRun });
     const declared = { ...news, spec: declaredSpec(news.spec) };
-    const missing = await pendingPrerequisites(ports, declared, (notes) => ports.report.plan(notes));
-    if (missing.length === 0) return checkPlan(previewRollout, ports, olds, news, session);
+    const missing = await prerequisites.pending(ports, declared, (notes) => ports.report.plan(notes));
+    if (missing.length === 0) return checkPlan(false, ports, olds, news, session);
     ports.report.plan(missing);
-    await warnOfKnownBugs(new Cluster(ports, declared.spec), { previous: olds.spec, steps: [] });
+    await secondHalf.checkWithoutPlan(ports, declared.spec, olds.spec);
     return {};
   },
 
   // Skips the prerequisites, because a read-only account cannot tell a missing Secret from one that it may not read.
-  checkReadOnly: (...call) => checkPlan(previewReadOnly, ...call),
+  checkReadOnly: (...call) => checkPlan(true, ...call),
 
   // With a saved plan, the update may only set values that the preview either predicted or marked as unknown.
   inputsWithoutPlan(olds, { adopt, spec, dryRun }) {
@@ -114,17 +99,14 @@ export const rollout: KubeMethods<RolloutInputs> = {
   recall: (outputs, { previewsRestarts }) => (previewsRestarts ? [lastRun(outputs) ?? []].flat() : []),
 
   async apply(ports, olds, news, session) {
-    const cluster = new Cluster(ports, declaredSpec(news.spec));
-    const previous = await previousOf(cluster, olds, session);
-    const request = { ...requestOf(olds, news), holder, planned: news.operation, firstRecord: session.firstRecord };
     const { tokens, startsOver } = session.whole ?? {};
-    const { timeline, revocations, ...outcome } = await runRollout(ports, { ...request, tokens, startsOver }, previous);
-    const completedAt = new Date(ports.clock.now()).toISOString();
-    const record: LastOperation = { ...outcome, completedAt, __timeline: timeline };
-    const [{ now: podDefaults }, workload] = await cluster.retry("the workload to be read", () =>
-      Promise.all([readPodDefaults(cluster), cluster.workload()]),
-    );
-    const [deleted, created] = [news.workloadUid, workload?.uid];
+    const found = { holder, planned: news.operation, firstRecord: session.firstRecord, tokens, startsOver };
+    const { timeline, revocations, endedAt, podDefaults, workloadUid, ...outcome } = await secondHalf.run(ports, {
+      ...requestOf(olds, news, session),
+      ...found,
+    });
+    const record: LastOperation = { ...outcome, completedAt: new Date(endedAt).toISOString(), __timeline: timeline };
+    const [deleted, created] = [news.workloadUid, workloadUid];
     const change = deleted !== created && { workloadChange: { deleted, created } };
     return { ...record, spec: { ...news.spec, podDefaults, revocations }, ...change };
   },
@@ -132,19 +114,19 @@ export const rollout: KubeMethods<RolloutInputs> = {
   /** After the cluster was deleted, a refresh removes this resource from the state, so that an update can recreate it. */
   async read(ports, outputs) {
     const { namespace, name } = outputs.spec;
-    if (!(await isGone(new Cluster(ports, outputs.spec)))) return outputs;
+    if (!(await secondHalf.isGone(ports, outputs.spec))) return outputs;
     ports.report.warn(
       `no object of the etcd cluster ${namespace}/${name} exists here, so the refresh removes it from the state; is this the right context? If not, run pulumi up in the right one, which adds the cluster back to the state`,
     );
     return undefined;
   },
 
-  delete: (ports, { spec }) => forgetCluster(new Cluster(ports, spec)),
+  delete: (ports, { spec }) => secondHalf.forget(ports, spec),
 };
 
 /** Plans the rollout, and passes the plan to the user and to later resources. Returns the inputs derived from the plan. */
 async function checkPlan(
-  preview: typeof previewRollout,
+  isReadOnly: boolean,
   ports: ProviderPorts,
   olds: Partial<RolloutInputs>,
   given: RolloutInputs,
@@ -156,37 +138,22 @@ async function checkPlan(
   const isIdle = firstHalf?.isIdle ?? session.keepsTrust;
   const isKept = isUnknown(given.settled) && isIdle && same(olds.spec?.tls, given.spec.tls);
   const news = { ...given, spec: declaredSpec(given.spec), ...(isKept && { settled: olds.settled }) };
-  const cluster = new Cluster(ports, news.spec);
-  const defaults = early(readPodDefaults(cluster));
-  const last = olds.spec && declaredSpec(olds.spec);
-  const previous = await previousOf(cluster, olds, session);
-  const request = { ...requestOf(olds, news), previousOfFirstHalf: firstHalf?.previous };
-  const { operation, plan, holdsServer, tokens, startsOver, trustRevision, revocations, ...found } = await preview(
-    withoutMember(ports, session.previousLearner),
-    request,
-    previous,
-  );
-  const whole = joinHalves(firstHalf, found);
-  const left = { steps: found.steps, lockouts: whole.lockouts?.slice(firstHalf?.lockouts?.length) };
-  const summary = await reportPlan(cluster, whole, {
-    previous: last,
+  const request = { ...requestOf(olds, news, session), previousOfFirstHalf: firstHalf?.previous };
+  const { own, whole, wholePlan, renewals, podDefaults, workloadUid } = await secondHalf.check(ports, request, {
+    first: firstHalf,
     isPreview: news.dryRun,
+    isReadOnly,
     sketch: news.sketch,
-    left,
+    learner: session.previousLearner,
+    leaves: [olds.leaves, news.leaves],
   });
-  session.whole = { ...summary, tokens, startsOver: startsOver !== undefined };
-  announce(session, news, { steps: found.steps, lockouts: whole.lockouts });
-  session.previewsRestarts = news.dryRun && summary.cost.restarts > 0;
-  const getsNewTemplate = summary.steps.some(({ kind }) => kind === "template" || kind === "start-over");
+  const { operation, plan, holdsServer, startsOver, trustRevision, revocations } = own;
+  session.whole = { ...whole, startsOver: startsOver !== undefined };
+  announce(session, news, { steps: own.steps, lockouts: whole.lockouts });
+  session.previewsRestarts = news.dryRun && whole.cost.restarts > 0;
   // `holdsServer`: a CA rotation is paused, so the members keep serving their old server certificate.
   const pausedFrom = holdsServer && (previousTlsOf(olds) ?? news.spec.tls);
-  const spec = {
-    ...news.spec,
-    pausedFrom,
-    revocations,
-    podDefaults: (await defaults)[getsNewTemplate ? "next" : "now"],
-  };
-  const workloadUid = (await cluster.workload())?.uid;
+  const spec = { ...news.spec, pausedFrom, revocations, podDefaults };
   // An interrupted update may have deleted the workload without creating its replacement.
   const deleted = olds.replacedWorkload ?? (startsOver && session.recordedWorkload);
   const replacedWorkload = startsOver?.replaced ?? (workloadUid === undefined ? deleted : undefined);
@@ -194,33 +161,30 @@ async function checkPlan(
     spec,
     operation,
     plan,
-    wholePlan: summary.steps.map(recordedText),
-    cost: summary.cost,
+    wholePlan,
+    cost: whole.cost,
     workloadUid,
     replacedWorkload,
     replaces: replacedWorkload ? "the workload of a cluster that has never formed" : undefined,
   };
   // The rest is for previews only: let later resources predict their outputs.
   if (!news.dryRun) return inputs;
-  session.renewals = renewalsOf(olds, news, summary.steps, trustRevision);
+  session.renewals = renewals;
   session.onlyReconnects = isReconnected(olds, news) && !differs(olds, { ...news, ...inputs });
   return { ...inputs, trustRevision };
 }
 
-async function previousOf(
-  cluster: KubeCluster,
-  { spec }: Partial<RolloutInputs>,
-  session: Session,
-): Promise<EtcdSpec | undefined> {
-  const last = await withLiveBackupClaim(cluster, spec && declaredSpec(spec), session.remakesBackupClaim);
-  return withLiveMigration(cluster, last);
-}
-
 /** Builds the engine's request. In a preview, TrustBundle's results and a newly created CA may be unknown. */
-function requestOf(olds: Partial<RolloutInputs>, news: RolloutInputs): RolloutRequest {
+function requestOf(
+  olds: Partial<RolloutInputs>,
+  news: RolloutInputs,
+  { remakesBackupClaim }: Session,
+): secondHalf.Request {
   const { spec, settled, ca, caKey, leaves } = news;
   return {
     spec: declaredSpec(spec),
+    last: olds.spec && declaredSpec(olds.spec),
+    remakesBackupClaim,
     ...claimOf(olds, news),
     earlier: news.lastRestore && withDestructive([], news.lastRestore),
     revocations: news.lastRevocations,
@@ -242,9 +206,8 @@ function previousTlsOf({ spec }: Partial<RolloutInputs>): TlsSpec | undefined {
 }
 
 function differs(olds: Partial<RolloutInputs>, news: RolloutInputs): boolean {
-  if (!same(olds.spec, news.spec) || olds.settled !== news.settled || !same(olds.leaves, news.leaves)) return true;
   // Pulumi would try to import a workload that is gone.
   if (olds.workloadChange?.created !== undefined && news.workloadUid === undefined) return true;
   // A `sketch` means that the preview assumed some values of the spec, and these may turn out to differ.
-  return (news.plan ?? []).length > 0 || news.sketch !== undefined;
+  return hasWork(olds, news) || news.sketch !== undefined;
 }

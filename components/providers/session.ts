@@ -1,15 +1,7 @@
 import type { EtcdSpec } from "../../config";
-import type {
-  ComingRenewals,
-  Findings,
-  HostsPorts,
-  KubePorts,
-  Named,
-  RecordedObjects,
-  TokenWork,
-  UpdateRecord,
-} from "../../engine";
 import type { Memory } from "../../engine/adapters";
+import type { Findings, RecordedObjects, secondHalf, UpdateRecord } from "../../engine/driver";
+import type { HostsPorts, KubePorts, Named } from "../../engine/ports";
 import type { Connection } from "./connection";
 import { componentOf, UpdateLog } from "./update-log";
 
@@ -40,7 +32,7 @@ export interface Session {
   /** What TrustBundle did in this update. */
   firstRecord?: UpdateRecord | undefined;
   /** The findings of Rollout's check, for both halves of the update. */
-  whole?: Findings & { tokens: TokenWork | undefined; startsOver?: boolean };
+  whole?: secondHalf.Plan["whole"] & { startsOver?: boolean };
   /** The uid of the workload in Pulumi's state. */
   recordedWorkload?: string | undefined;
   /** Whether the state is known to lack the workload. */
@@ -56,7 +48,7 @@ export interface Session {
   /** Whether the preview has restarts. Only then does it show the duration of the last operation. */
   previewsRestarts?: boolean;
   /** Only in a preview that has a plan. */
-  renewals?: ComingRenewals;
+  renewals?: secondHalf.Plan["renewals"];
   /** Only in a preview: whether the update only stores new credentials. */
   onlyReconnects?: boolean;
 }

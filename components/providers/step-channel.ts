@@ -1,5 +1,6 @@
 import { channel } from "node:diagnostics_channel";
-import { type PlanStep, rollingRestartsIn, type StepReport } from "../../engine";
+import { rollingRestartsIn } from "../../engine/driver";
+import type { PlanStep, StepReport } from "../../engine/ports";
 
 /** Pulumi gets only text. This channel carries the underlying steps as JSON, for a listener in the same process. */
 const STEPS = channel("pulumi-etcd:steps");

@@ -1,29 +1,11 @@
 import { issuesNothingNew, trustBundleName } from "../../config";
-import {
-  assumedTrust,
-  awaitOwnIssuer,
-  Cluster,
-  extendTrust,
-  idleFindings,
-  isTrustDue,
-  markInstance,
-  previewFirstHalf,
-  printWarnings,
-  type RevocationRecord,
-  readBundle,
-  releaseTrustBundle,
-  type SecretVersions,
-  type TrustRequest,
-  withLiveBackupClaim,
-} from "../../engine";
+import { firstHalf, prerequisites, type RevocationRecord, type SecretVersions } from "../../engine/driver";
 import { trustRevision } from "../../manifests";
 import { holder } from "./access";
 import { announce } from "./announce";
-import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites } from "./base";
-import type { ProviderPorts } from "./ports";
+import { type AwaitingInputs, claimOf, ifKnown, isUnknown } from "./base";
 import type { KubeMethods } from "./read-only";
 import type { Session } from "./session";
-import { awaitValidity } from "./validity";
 
 interface TrustInputs extends AwaitingInputs {
   owner: string;
@@ -58,15 +40,12 @@ export const trustBundle: KubeMethods<TrustInputs> = {
 
   async check(ports, olds, news, session) {
     // Rollout reports the missing prerequisites.
-    if ((await pendingPrerequisites(ports, news)).length > 0) return { present: false };
-    if (!news.dryRun) await awaitOwnIssuer(new Cluster(ports, news.spec));
-    await awaitValidity(ports, { news: [news.ca], olds: [olds.ca], key: "tls.ca.generation", dryRun: news.dryRun });
-    const request = await requestOf(ports, olds, news, session);
-    const { plan, isDue, facts, ...part } = await previewFirstHalf(ports, request, olds, news.ca);
-    session.firstHalf = isDue ? { ...part, previous: olds.spec } : { ...idleFindings(part), isIdle: true };
-    // An update runs these steps before it checks Rollout, whose warning would come too late.
-    if (!news.dryRun) printWarnings(ports.report, { steps: part.steps, lockouts: part.lockouts }, false);
-    announce(session, news, { steps: part.steps, lockouts: [] });
+    if ((await prerequisites.pending(ports, news)).length > 0) return { present: false };
+    const mode = { ca: news.ca, isPreview: news.dryRun };
+    const { plan, isDue, facts, ...part } = await firstHalf.check(ports, requestOf(olds, news, session), olds, mode);
+    const { steps, notes, warnings, lockouts } = part;
+    session.firstHalf = isDue ? { ...part, previous: olds.spec } : { steps, notes, warnings, lockouts, isIdle: true };
+    announce(session, news, { steps, lockouts: [] });
     const { present, unfinished, expected, isProvisional } = facts;
     const storesProvisional = isProvisional && (isDue || olds.isProvisional);
     // `diff` gets the outputs, which still list a client that was removed without this resource running.
@@ -75,56 +54,52 @@ export const trustBundle: KubeMethods<TrustInputs> = {
   },
 
   async checkReadOnly(ports, olds, news, session) {
-    const found = await assumedTrust(new Cluster(ports, news.spec), olds);
-    session.keepsTrust = !isTrustDue(olds, { ...news, ...found });
+    const found = await firstHalf.assume(ports, news.spec, olds);
+    session.keepsTrust = !firstHalf.isDue(olds, { ...news, ...found });
     return { plan: [], ...found };
   },
 
-  diff: isTrustDue,
+  diff: firstHalf.isDue,
 
   async apply(ports, olds, news, session) {
-    const { finalCas, ...outcome } = await extendTrust(ports, {
-      ...(await requestOf(ports, olds, news, session)),
+    const { finalCas, ...outcome } = await firstHalf.run(ports, {
+      ...requestOf(olds, news, session),
       startsOver: session.firstHalf?.startsOver,
       previousOfFirstHalf: session.firstHalf?.previous,
       holder,
       staleTokens: session.firstHalf?.staleTokens,
     });
     session.firstRecord = outcome;
-    const configMap = { kind: "ConfigMap", namespace: news.spec.namespace, name: trustBundleName(news.spec) } as const;
-    const instance = await markInstance(ports, configMap, olds.instance);
+    const instance = await firstHalf.mark(ports, news.spec, olds.instance);
     return { present: true, unfinished: false, ...outcome, settled: finalCas, instance };
   },
 
   /** Reads the ConfigMap, so that a refresh shows if another client changed it. */
   async read(ports, outputs) {
-    const caBundle = await readBundle({ ports, spec: outputs.spec });
+    const caBundle = await firstHalf.readBundle({ ports, spec: outputs.spec });
     return caBundle === undefined ? undefined : { ...outputs, caBundle, revision: trustRevision(caBundle) };
   },
 
   // A bundle equal to `settled` is not drift: Rollout drops the old CAs after this resource has run.
   drifted: (outputs, { caBundle }) => caBundle !== outputs.caBundle && caBundle !== outputs.settled,
 
-  delete: (ports, { spec, instance }) => releaseTrustBundle(ports, spec, instance),
+  delete: (ports, { spec, instance }) => firstHalf.release(ports, spec, instance),
 };
 
 /** A preview does not know a CA that the update creates. */
-async function requestOf(
-  ports: ProviderPorts,
+function requestOf(
   olds: Partial<TrustInputs>,
   { spec, owner, ca, caKey, createsNoObjects, lastRevocations: revocations, lastPasswords: passwords }: TrustInputs,
-  session: Session,
-): Promise<TrustRequest> {
-  const previous = await withLiveBackupClaim(new Cluster(ports, spec), olds.spec, session.remakesBackupClaim);
-  const createsCaKey = isUnknown(caKey);
-  const { isUnrecorded } = session;
+  { isUnrecorded, remakesBackupClaim }: Session,
+): firstHalf.Request {
   return {
     spec,
     ...claimOf(olds, { owner }),
     ca: ifKnown(ca),
-    createsCaKey,
+    createsCaKey: isUnknown(caKey),
     createsNoObjects,
-    previous,
+    previous: olds.spec,
+    remakesBackupClaim,
     isUnrecorded,
     revocations,
     passwords,

@@ -1,5 +1,6 @@
 import { wrap } from "../../config";
-import { doneLines, doneText, type Findings, type PlanStep, Status, type StepReport, sequenceOf } from "../../engine";
+import { doneLines, doneText, type Findings, Status, sequenceOf } from "../../engine/driver";
+import type { PlanStep, StepReport } from "../../engine/ports";
 import { log } from "./engine-log";
 
 /** Matches the URNs of the resources that run steps. They have the same name as their component. */

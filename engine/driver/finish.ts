@@ -15,10 +15,10 @@ import {
   verifyFirstStart,
   verifyMembership,
 } from "../update";
+import { type DriverPorts, viewOf } from "./access";
 import { awaitDifference } from "./differences";
 import { dueOf, readLifetimes } from "./expiry";
 import { type DriverFacts, nearOutages, type Outage } from "./notice";
-import { type DriverPorts, viewOf } from "./ports";
 
 export interface FinishRequest extends DriverFacts {
   /** Whether the update had steps. */

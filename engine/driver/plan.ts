@@ -1,9 +1,9 @@
 import type { EtcdSpec } from "../../config";
-import { type Cluster, runningUpdate } from "../cluster";
-import type { Named, Ports } from "../ports";
+import type { Cluster } from "../cluster";
+import type { Ports } from "../ports";
 import { type PlanSummary, printWarnings, summarizePlan, summaryLines } from "../summary";
 import { type ComingUpdate, type Findings, warnOfKnownBugs } from "../update";
-import type { DriverPorts } from "./ports";
+import type { DriverPorts } from "./access";
 
 interface PlanRequest extends Omit<ComingUpdate, "steps"> {
   /** An update reports its steps one by one, so only a preview prints the plan. */
@@ -26,14 +26,4 @@ export async function reportPlan(
   await warnOfKnownBugs(cluster, { ...update, steps: summary.steps });
   if (isPreview) ports.report.plan(summaryLines(summary, update.previous, spec, sketch), summary.steps);
   return summary;
-}
-
-/** Call this before the checks, which may refuse a cluster that is in the middle of an update. Returns whether it warned. */
-export async function warnOfOtherUpdate(ports: Ports, cluster: Named): Promise<boolean> {
-  const holder = await runningUpdate(ports, cluster);
-  if (holder === undefined) return false;
-  ports.report.warn?.(
-    `another update is running (${holder}). This preview starts from the cluster as it is now, so its steps may finish or undo that update, and its errors may be temporary. Preview again when it has ended`,
-  );
-  return true;
 }

@@ -28,13 +28,15 @@ import {
   withWaitingClients,
 } from "../update";
 import { planAccounts } from "../users";
-import { assumedTrust, type FirstHalf, previewFirstHalf, previewSecondHalf, type SecondHalf } from "./halves";
+import { type DriverPorts, viewOf } from "./access";
+import * as firstHalf from "./first-half";
+import { previewSecondHalf, type SecondHalf } from "./halves";
 import { nearOutages, type Outage } from "./notice";
 import { reportPlan } from "./plan";
-import { type DriverPorts, viewOf } from "./ports";
 import { renewalsOf } from "./renewals";
 import { previousOf, rebuilding, type WholeRequest } from "./state";
 import { reportStatus } from "./status";
+import { hasWork } from "./work";
 
 interface PreviewRequest extends WholeRequest {
   /** Whether the account may only read. */
@@ -48,7 +50,7 @@ interface PreviewRequest extends WholeRequest {
 }
 
 export interface UpdatePlan {
-  first: FirstHalf | undefined;
+  first: firstHalf.Plan | undefined;
   second: SecondHalf;
   hasWork: boolean;
   /** As in `Finish`, if there is no work. */
@@ -91,12 +93,14 @@ async function previewRunning(cluster: Cluster<DriverPorts>, request: PreviewReq
   cluster.ports.report.plan(own.lines);
   const changesUsers =
     maintainsUsers(spec) && (await showUsers(cluster, request, { ...summary, tokens: second.tokens }));
-  const isNew = state.isRunning || !same(previous, spec) || second.request.renewed;
-  const hasWork = Boolean(isNew || own.hasWork || first?.isDue || summary.steps.length > 0 || changesUsers);
+  const next = { spec, leaves: second.request.leaves, plan: summary.steps };
+  const isDue =
+    hasWork({ spec: previous, leaves: state.leaves }, next) ||
+    Boolean(state.isRunning || own.hasWork || first?.isDue || changesUsers);
   const renewals = renewalsOf({ ...state, spec: previous }, second.request, summary.steps, second.trustRevision);
   const facts = { previous, hasPipeline: true, isPreview: true, isReadOnly, isLastCheck: request.isLastCheck };
-  const { drift, outages } = await reportStatus(cluster, { ...facts, hasWork, renewals });
-  return { first, second, hasWork: hasWork || drift.length > 0, outages: nearOutages(outages) };
+  const { drift, outages } = await reportStatus(cluster, { ...facts, hasWork: isDue, renewals });
+  return { first, second, hasWork: isDue || drift.length > 0, outages: nearOutages(outages) };
 }
 
 async function previewHalves(
@@ -106,12 +110,12 @@ async function previewHalves(
   const { ports } = cluster;
   const { spec, owner, state, isReadOnly } = request;
   if (isReadOnly) {
-    const isDue = isTrustDue(state.trust ?? {}, { spec, ...(await assumedTrust(cluster, state.trust)) });
+    const isDue = isTrustDue(state.trust ?? {}, { spec, ...(await firstHalf.assume(ports, spec, state.trust)) });
     const hasFinalCas = !isDue && same(state.finished.tls, spec.tls);
     return { first: undefined, second: await previewSecondHalf(ports, request, hasFinalCas, true) };
   }
   const asked = { spec, owner, previous: previousOf(request), passwords: state.passwords };
-  const first = spec.tls && formed(await previewFirstHalf(ports, asked, state.trust));
+  const first = spec.tls && formed(await firstHalf.preview(ports, asked, state.trust));
   return { first, second: formed(await previewSecondHalf(ports, request, !first?.isDue)) };
 }
 

@@ -10,20 +10,20 @@ export interface ComingRenewals extends Renewals {
   revision: string | undefined;
 }
 
-interface Certificates {
+export interface LastCertificates {
   spec?: EtcdSpec | undefined;
   /** Fingerprints of the certificates that cert-manager does not issue, by alias. A string stands for unknown ones. */
   leaves?: Record<string, string> | string | undefined;
 }
 
 export function renewalsOf(
-  last: Certificates,
-  { spec, leaves }: Certificates & { spec: EtcdSpec },
+  last: LastCertificates,
+  { spec, leaves }: LastCertificates & { spec: EtcdSpec },
   steps: PlanStep[],
   revision: string | undefined,
 ): ComingRenewals {
   const named = steps.flatMap((step) => ("certificate" in step ? step.certificate : []));
-  const printOf = (all: Certificates["leaves"], alias: string): string | undefined =>
+  const printOf = (all: LastCertificates["leaves"], alias: string): string | undefined =>
     typeof all === "object" ? all[alias] : all;
   const issued = ownCertificates(spec.tls).filter(
     (leaf) =>

@@ -6,7 +6,6 @@ import { Cluster, type KubeCluster, type UpdateRecord } from "../cluster";
 import { copyGiven } from "../sources";
 import {
   clearBlank,
-  extendTrust,
   findRebuild,
   noteWaitingClients,
   restartWaitingClients,
@@ -15,9 +14,10 @@ import {
   withoutWorkload,
 } from "../update";
 import { settleAccounts } from "../users";
+import { type DriverPorts, viewOf } from "./access";
 import { type Finish, finishUpdate } from "./finish";
-import { type FirstHalf, previewFirstHalf, previewSecondHalf } from "./halves";
-import { type DriverPorts, viewOf } from "./ports";
+import * as firstHalf from "./first-half";
+import { previewSecondHalf } from "./halves";
 import type { UpdatePlan } from "./preview";
 import { type AskedUpdate, previousOf, rebuilding, type UpdateState, type WholeRequest } from "./state";
 
@@ -92,15 +92,15 @@ async function runFirstHalf(
   ports: DriverPorts,
   whole: WholeRequest,
   applier: Applier,
-  planned: FirstHalf | undefined,
+  planned: firstHalf.Plan | undefined,
 ): Promise<UpdateRecord | undefined> {
   const { spec, owner } = whole;
   const cluster = new Cluster(ports, spec);
   await awaitOwnIssuer(cluster);
   const request = { spec, owner, previous: previousOf(whole), passwords: whole.state.passwords };
   const { isDue, facts, staleTokens } =
-    planned ?? (await previewFirstHalf(viewOf(ports), request, applier.state.trust));
-  const outcome = isDue ? await extendTrust(ports, { ...request, staleTokens }) : undefined;
+    planned ?? (await firstHalf.preview(viewOf(ports), request, applier.state.trust));
+  const outcome = isDue ? await firstHalf.run(ports, { ...request, staleTokens }) : undefined;
   if (outcome) await applier.note({ trust: { ...facts, settled: outcome.finalCas } });
   if (spec.tls?.secrets) for (const { alias } of spec.tls.certificates) await copyGiven(cluster, alias);
   else await applier.applyCertificates();

@@ -2,10 +2,10 @@ import type { LeafTerm } from "../checks";
 import { type Cluster, early } from "../cluster";
 import type { Ports } from "../ports";
 import { noticesOf, runChecks, textsOf } from "../update";
+import type { DriverPorts } from "./access";
 import { findDifference } from "./differences";
 import { dueOf, type FoundTrustExpiry, horizonOf, lifetimesAfter, readLifetimes } from "./expiry";
 import type { DriverFacts } from "./notice";
-import type { DriverPorts } from "./ports";
 import type { ComingRenewals } from "./renewals";
 
 export interface StatusRequest extends DriverFacts {

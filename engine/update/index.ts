@@ -1,6 +1,6 @@
 export { noticesOf, textsOf } from "./checks/moments";
 export { checkAtStart, runChecks } from "./checks/run";
-export { extendTrust, previewTrust, type TrustPreview, type TrustRequest } from "./extend-trust";
+export { extendTrust, previewTrust, type TrustOutcome, type TrustPreview, type TrustRequest } from "./extend-trust";
 export { withoutMember } from "./failed-creation";
 export type { Findings } from "./findings";
 export { joinHalves } from "./findings";

@@ -1,6 +1,6 @@
 import "./world/quick";
-import { findCorrections } from "../../components/providers/corrections";
 import { clearLeftPlace } from "../../engine";
+import { findCorrections } from "../../engine/driver/corrections";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "./world";
 import { MigratingStack } from "./world/migrating-stack";
 import { FIRST_MISTAKES } from "./world/mistakes";

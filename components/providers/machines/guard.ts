@@ -1,5 +1,6 @@
 import type { CodedProblem } from "../../../config";
-import { ANY_FAILURE, failureText, Refusal, tolerate } from "../../../engine";
+import { failureText, Refusal } from "../../../engine/driver";
+import { ANY_FAILURE, tolerate } from "../../../engine/ports";
 import { appliesNothing } from "../../state/cli-command";
 import { markerOf } from "../../state/machines";
 import { toWire } from "../../state/wire";

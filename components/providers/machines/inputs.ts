@@ -1,5 +1,5 @@
 import type { EtcdSpec, HostsAccess } from "../../../config";
-import type { HostsPorts } from "../../../engine";
+import type { HostsPorts } from "../../../engine/ports";
 import type { ExportedState } from "../../state/exported";
 import type { Machine } from "../../state/machines";
 import type { AwaitingInputs } from "../base";

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
-import { codedProblem, type EtcdSpec, keyName } from "../../../config";
-import { ANY_FAILURE, Cluster, expected, Refusal } from "../../../engine";
+import { codedProblem, keyName } from "../../../config";
+import { hosts as engine, Refusal } from "../../../engine/driver";
+import { ANY_FAILURE, expected } from "../../../engine/ports";
 import { type Machine, partsOf } from "../../state/machines";
 import { hostsIn, identitiesOf } from "./identities";
 import { canSpareOne, type GuardedInputs, type GuardPorts, namesOf } from "./inputs";
@@ -84,7 +85,7 @@ export class DeletionVeto {
     const ports = this.guardPorts.open(spec, { ...access, hosts });
     try {
       for (let look = 1; ; look++) {
-        const why = await whyNoQuorum(new Cluster(ports, spec), spec, leaving);
+        const why = await engine.whyNoQuorum(ports, spec, leaving);
         if (why === undefined || look === LOOKS) return why;
         await ports.clock.sleep(PAUSE_MS);
       }
@@ -99,18 +100,4 @@ export class DeletionVeto {
 interface DeletionProblem {
   why: string;
   fix: string;
-}
-
-/** A member is ready only while it can serve a linearizable read. Uses etcd's member list, as the state may be stale. */
-async function whyNoQuorum(cluster: Cluster, spec: EtcdSpec, leaving: string): Promise<string | undefined> {
-  const ready = (await cluster.pods()).filter((pod) => pod.ready && pod.name !== leaving);
-  const isDown = (name: string): boolean => name !== leaving && !ready.some((pod) => pod.name === name);
-  const down = namesOf(spec).filter(isDown);
-  if (down.length > 0) return `${down.join(", ")}: not ready`;
-  const voters = (await cluster.members(ready)).filter(({ isLearner }) => !isLearner).map(({ name }) => name);
-  if (voters.some(isDown)) return `etcd has voters that the stack's state lacks: ${voters.filter(isDown).join(", ")}`;
-  const left = voters.length - (voters.includes(leaving) || !namesOf(spec).includes(leaving) ? 1 : 0);
-  const learners = ready.map(({ name }) => name).filter((name) => !voters.includes(name));
-  if (learners.length > 0) return `${learners.join(", ")}: not a voter`;
-  return 2 * left > voters.length ? undefined : `etcd has only ${voters.length} voters`;
 }

@@ -1,6 +1,6 @@
 import { UNKNOWN } from "../../../components/providers/base";
 import { leafSecret } from "../../../components/providers/leaf-secret";
-import { awaitValidity } from "../../../components/providers/validity";
+import { awaitValidity } from "../../../engine/driver/validity";
 import { Authority } from "../../simulation/world/pki";
 
 const NOW = Date.parse("2030-01-01T00:00:00Z");

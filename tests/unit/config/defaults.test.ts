@@ -1,4 +1,3 @@
-import { keepPeers } from "../../../components/providers/hosts-peers";
 import {
   accessAfter,
   changeLines,
@@ -13,6 +12,7 @@ import {
 } from "../../../config";
 import { firstObjects } from "../../../construct/objects";
 import { summarizePlan, summaryLines } from "../../../engine";
+import { keepPeers } from "../../../engine/driver/hosts-peers";
 import { problemsOf } from "./problems-of";
 
 const specOf = (config) => parseSpec(config).spec;

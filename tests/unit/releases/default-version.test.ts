@@ -1,8 +1,8 @@
 import { UNKNOWN } from "../../../components/providers/base";
-import { keepVersion } from "../../../components/providers/hosts-version";
 import { identity } from "../../../components/providers/identity";
 import { Command } from "../../../components/providers/session";
 import { newBackupSize, parseSpec } from "../../../config";
+import { keepVersion } from "../../../engine/driver/hosts-version";
 import { finalStage, renderWorkload } from "../../../manifests";
 import { plainSpec, Scenario } from "../../simulation/world";
 import { OWNER } from "../../simulation/world/program";

@@ -1,21 +1,16 @@
 import { X509Certificate } from "node:crypto";
 import { codedProblem, keyName } from "../../config";
-import { type Clock, LONGEST_CLOCK_WAIT_MS, Refusal } from "../../engine";
-import { isUnknown } from "./base";
-import type { EngineReport } from "./report";
+import { LONGEST_CLOCK_WAIT_MS } from "../certificates";
+import { Refusal } from "../cluster";
+import type { Ports } from "../ports";
 
 /*
  * @pulumi/tls makes a certificate valid from this machine's current time. If that clock is ahead, members reject the
  * certificate until their own clocks catch up.
  */
 
-interface Waiting {
-  clock: Clock;
-  report: Pick<EngineReport, "progress">;
-}
-
 interface Issued {
-  /** PEM. A preview does not know the certificates that the update issues. */
+  /** PEM. In a preview, any other text stands for a certificate that the update issues. */
   news: (string | undefined)[];
   /** The certificates of the last update. */
   olds: (string | undefined)[];
@@ -25,25 +20,29 @@ interface Issued {
 }
 
 /** Waits until new certificates are valid in the cluster. Throws `Refusal`, also in a preview, if that would take too long. */
-export async function awaitValidity({ clock, report }: Waiting, { news, olds, key, dryRun }: Issued): Promise<void> {
+export async function awaitValidity(
+  { clock, report }: Pick<Ports, "clock" | "report">,
+  { news, olds, key, dryRun }: Issued,
+): Promise<void> {
   const fresh = news.flatMap((pem) => (pem && !olds.includes(pem) ? [pem] : []));
   if (fresh.length === 0) return;
   const aheadMs = clock.machine() - clock.now();
-  if (key && isUnknown(fresh) && aheadMs > LONGEST_CLOCK_WAIT_MS) throw tooFarAhead(aheadMs);
-  const start = Math.max(...fresh.map(startOf));
+  const starts = fresh.map(startOf);
+  if (key && starts.includes(0) && aheadMs > LONGEST_CLOCK_WAIT_MS) throw tooFarAhead(aheadMs);
+  const start = Math.max(...starts);
   const waitMs = start - clock.now();
   if (key && waitMs > LONGEST_CLOCK_WAIT_MS) throw notValidYet(key, start);
   if (dryRun || waitMs <= 0 || waitMs > LONGEST_CLOCK_WAIT_MS) return;
   const seconds = Math.ceil(waitMs / 1000);
-  report.progress(`waiting ${seconds} s until new certificates are valid: the clock of this machine may be ahead`);
+  report.progress?.(`waiting ${seconds} s until new certificates are valid: the clock of this machine may be ahead`);
   // The cluster reports its time in whole seconds.
   await clock.sleep(waitMs + 1000);
 }
 
-/** Returns 0 for an invalid certificate, which other checks report. */
+/** Returns 0 for anything but a certificate. Other checks report an invalid one. */
 function startOf(pem: string): number {
   try {
-    return Date.parse(new X509Certificate(pem).validFrom);
+    return new X509Certificate(pem).validFromDate.getTime();
   } catch {
     return 0;
   }

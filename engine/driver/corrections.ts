@@ -1,18 +1,14 @@
-import { type EtcdSpec, headlessServiceName, isMoved } from "../../config";
-import {
-  Cluster,
-  findSeeded,
-  isUnformed,
-  isVacant,
-  type KubePorts,
-  mustRemakeBackupClaim,
-  ownBackupVolume,
-  type RecordedObjects,
-  tolerate,
-} from "../../engine";
+import { diffSpecs, type EtcdSpec, fixedProblems, headlessServiceName, isMoved, withoutCode } from "../../config";
 import { fullName } from "../../manifests";
+import type { RecordedObjects } from "../checks";
+import { Cluster, Refusal } from "../cluster";
+import { mustRemakeBackupClaim, ownBackupVolume } from "../data";
+import { findSeeded, isUnformed, isVacant } from "../operations/create";
+import { type KubePorts, tolerate } from "../ports";
 
-/** Cleanup after a failed install, detected by Identity's `check` because Pulumi does it before Rollout runs. */
+export type Place = Pick<EtcdSpec, "name" | "namespace" | "workload">;
+
+/** Cleanup after a failed install, which must precede the first write of an object. */
 export interface Corrections {
   /** The `fullName` of the old headless Service, if a cluster that never formed gets a new name or namespace. */
   formerService?: string | undefined;
@@ -25,7 +21,7 @@ export interface Corrections {
 }
 
 interface Before extends Corrections {
-  place?: Pick<EtcdSpec, "name" | "namespace" | "workload">;
+  place?: Place;
 }
 
 /** `spec`: undefined if a preview does not know it. */
@@ -40,7 +36,7 @@ export async function findCorrections(
   const backupClass = volume && (volume.class ?? "(default)");
   if (!place) return { backupClass };
   const left = new Cluster(ports, { ...spec, ...place });
-  // Rollout knows the old location only if an update got past it.
+  // The second half knows the old location only if an update got past it.
   const isUnknown = recorded?.names.includes(fullName({ kind: place.workload.kind, metadata: place })) === false;
   const attempt = isUnknown && isMoved(left.spec, spec) ? await findSeeded(left, { owner }, spec) : undefined;
   const found = { backupClass, seeded: attempt && { learner: attempt.seed?.learner?.id } };
@@ -54,6 +50,27 @@ export async function findCorrections(
   return { ...found, ...(remakes && { remakesBackupClaim: true }) };
 }
 
-export function seededLine({ name, namespace, workload }: NonNullable<Before["place"]>): string {
+export function seededLine({ name, namespace, workload }: Place): string {
   return `remove ${workload.kind} ${namespace}/${name}, whose members have never served, with its PVCs and any learner`;
+}
+
+/**
+ * Refuses a new name or namespace for a cluster that has formed. The second half does so too, but by then an update would
+ * have replaced the Services and the issuer. `spec`: undefined if a preview does not know it.
+ */
+export async function assertUnmoved(
+  ports: KubePorts,
+  previous: Place,
+  { place, spec, recorded }: { place: Place; spec: EtcdSpec | undefined; recorded?: RecordedObjects | undefined },
+): Promise<void> {
+  if (previous.name === place.name && previous.namespace === place.namespace) return;
+  const workload = fullName({ kind: previous.workload.kind, metadata: previous });
+  if (recorded?.names.includes(workload) === false) return;
+  if (!spec)
+    return ports.report.warn?.(
+      `another name or namespace would replace ${workload}. The update refuses that if its members have ever run`,
+    );
+  const left = { ...spec, ...previous };
+  if (await isVacant(new Cluster(ports, left))) return;
+  throw new Refusal(fixedProblems(left, spec, diffSpecs(left, spec)).map(withoutCode));
 }

@@ -1,5 +1,7 @@
 import type { EtcdSpec, HostsAccess } from "../../config";
-import { Cluster, type Ports, reportedVersion, tolerate } from "../../engine";
+import { Cluster } from "../cluster";
+import { type Ports, tolerate } from "../ports";
+import { reportedVersion } from "../restarts";
 
 export interface VersionInputs {
   spec: EtcdSpec;

@@ -1,5 +1,6 @@
 import { type EtcdSpec, type HostsAccess, isSystemUser } from "../../config";
-import { ANY_FAILURE, type HostsPorts, runningUser, tolerate } from "../../engine";
+import { runningUser } from "../hosts";
+import { ANY_FAILURE, type HostsPorts, tolerate } from "../ports";
 
 export interface UserInputs {
   spec: EtcdSpec;

@@ -1,9 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import {
   describeProblem,
+  jsonSize,
   PULUMI_TERMS,
   type StackKeys,
   secretKeyProblems,
+  sizeText,
   stackKeys,
   withTerms,
   wrapWarning,
@@ -22,6 +24,13 @@ const ETCD = "etcd";
 
 /** In a project with that name, every key goes to the component, which rejects unknown ones. */
 const EVERY_KEY: StackKeys = { isOurs: () => true, similarTo: () => undefined };
+
+/** Pulumi passes the whole config in one environment variable. Beyond Linux's limit, no code of ours runs that could explain it. */
+const LONG_CONFIG = 96 * 1024;
+
+function nearlyTooLong(size: number): string {
+  return `the stack config has ${sizeText(size)}. From 128 KiB on, Pulumi cannot start the program on Linux. Move long lists into a file that the program reads: see docs/reference/limits.md#a-long-stack-config`;
+}
 
 /**
  * Reads a component's arguments from the stack config. The keys are prefixed with the project's name, such as
@@ -44,6 +53,7 @@ export function readStackConfig({ ignore = [] }: StackConfigOptions = {}): EtcdC
   const keys = keysOf(project);
   const known = project === ETCD ? EVERY_KEY : stackKeys(keys);
   useProjectPrefix();
+  if (jsonSize(config) > LONG_CONFIG) void pulumi.log.warn(wrapWarning(nearlyTooLong(jsonSize(config))));
   if (project !== ETCD) warnOfUnreadKeys(project, keys, keysOf(ETCD), known);
   const secrets = keys.filter((key) => isSecret(`${project}:${key}`));
   refuse(secretKeyProblems(secrets.filter(known.isOurs).map((key) => `${project}:${key}`)));

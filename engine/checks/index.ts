@@ -18,7 +18,7 @@ export { keepForeignFields } from "./foreign-fields";
 export { assertServerIsNoUser } from "./gateway-user";
 export { assertHistoryKept, historyProblems } from "./history";
 export { issuerInUseProblems, type NamedIssuer } from "./issuer-users";
-export { checkLedgerSize, checkLimits, limitProblems } from "./limits";
+export { checkFirstCas, checkLedgerSize, checkLimits, limitProblems } from "./limits";
 export { nearOutages } from "./near-outages";
 export { deniedConnections } from "./network-policies";
 export {

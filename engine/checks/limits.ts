@@ -1,6 +1,7 @@
 import {
   amountProblems,
   type CodedProblem,
+  caProblems,
   type EtcdSpec,
   jsonSize,
   ledgerName,
@@ -53,6 +54,15 @@ interface Subject<Of extends Cluster> {
 export async function checkLimits({ cluster, previous }: Subject<Cluster>): Promise<void> {
   const workload = isOnKubernetes(cluster) ? await cluster.workload() : undefined;
   if (previous || !workload) refuse(limitProblems(cluster.spec, previous, copyingWorkload(workload)));
+}
+
+/** For a new cluster on hosts, whose plan has no step that changes the trust bundle. */
+export async function checkFirstCas(
+  { cluster }: Subject<Cluster>,
+  { presence }: { presence: { start: string } },
+): Promise<void> {
+  const pems = cluster.spec.tls?.trustedCAs.flatMap((ca) => ("pem" in ca ? ca.pem : [])) ?? [];
+  if (presence.start === "bootstrap") refuse(caProblems(pems.join("")).map(withoutCode));
 }
 
 /** Throws `Refusal` if the ledger has no room for the update's requests and deleted users. */

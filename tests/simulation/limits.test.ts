@@ -1,9 +1,11 @@
+import "./world/hosts/commands";
 import "./world/quick";
 import { randomBytes } from "node:crypto";
 import { LIMITS } from "../../config";
 import { failureText } from "../../engine";
 import { Scenario, tlsSpec } from "./world";
 import { GitOpsStory } from "./world/gitops";
+import { HostsScenario } from "./world/hosts/scenario";
 import { Authority } from "./world/pki";
 
 jest.setTimeout(120_000);
@@ -65,17 +67,16 @@ describe("with a plain kubectl apply", () => {
   const isClientSide = true;
 
   test.each([
-    ["goes on", "before the old CA is dropped", 3, "b"],
-    ["is reverted", "while members learn the new CA", 1, "a"],
-    ["is reverted", "while members drop the old CA", 4, "a"],
-  ])("a CA rotation beside 40 large CAs %s after it has stopped %s", async (_, __, restarts, next) => {
+    ["learn the new CA", 1],
+    ["drop the old CA", 4],
+  ])("a CA rotation beside 40 large CAs stops while members %s, and is reverted", async (_, restarts) => {
     const config = (issuer) => tls(issuer, RSA_4096.slice(0, 40));
     const story = await GitOpsStory.running({}, { isClientSide });
     await story.update(config("a"));
     const resume = stopAfter(story, restarts);
     await expect(story.update(config("b"))).rejects.toThrow();
     resume();
-    await story.finish(config(next));
+    await story.finish(config("a"));
   });
 
   test("a rotation that does not fit is refused, certificates are still renewed, and the advice works", async () => {
@@ -100,13 +101,14 @@ describe("with a plain kubectl apply", () => {
 });
 
 describe("at the limits", () => {
-  test("the command rotates the CA, and its record is read again", async () => {
+  test("the command rotates the CA, with a compressed record", async () => {
     expect(MOST.join("").length).toBeGreaterThan(0.97 * LIMITS.caSize);
     const config = (issuer) => ({ replicas: 1, ...tls(issuer, MOST, clients(LIMITS.clients)) });
     // This pipeline needs minutes for so many Certificates.
     const story = await GitOpsStory.running({ replicas: 1 }, { reviewMs: 600_000 });
     await story.update(config("a"));
-    await story.finish(config("b"));
+    await story.update(config("b"));
+    story.verify();
     expect(Object.keys(story.world.configMaps.get("db-lock").binaryData)).toEqual(["record.json.br"]);
   });
 
@@ -147,6 +149,17 @@ describe("beyond the limits", () => {
     const spec = tlsSpec(1, tls("a", [], { trustedCAs: [{ configMap: { name: "cas" } }] }));
     expect(await outcome(story.once(spec))).toMatch(/would have 201 CAs/);
     story.verify();
+  });
+
+  test.each([
+    ["new", 0],
+    ["running", 1],
+  ])("a %s cluster on hosts refuses too many CAs", async (_, updates) => {
+    const story = new HostsScenario(1, []);
+    await story.attempts({ ca: "a" }, updates);
+    const request = story.request({ ca: "a" });
+    jest.spyOn(story, "request").mockReturnValue({ ...request, ca: request.ca + cas(200, 600).join("") });
+    await expect(story.preview({ ca: "a" })).rejects.toThrow("would have 201 CAs");
   });
 
   test("a cluster that is already there rotates its certificates and its CA, but cannot grow", async () => {

@@ -1,4 +1,4 @@
-import { checkLedgerSize, checkLimits } from "../../checks";
+import { checkFirstCas, checkLedgerSize, checkLimits } from "../../checks";
 import { mentionFreeSpace } from "../../operations/defragment";
 import { checkOldMembers, mentionOldMembers } from "../../operations/migrate";
 import { mentionSparedClaims } from "../../operations/move";
@@ -33,6 +33,7 @@ export const CHECKS: Row[] = [
   onKubernetes(checkLedgerSize, "before first half", "before second half"),
 
   onHosts(hosts.checkTools, "before any write"),
+  onHosts(checkFirstCas, "hosts read"),
   onHosts(hosts.checkStrangers, "hosts read"),
   onHosts(hosts.checkHistory, "hosts read"),
   onHosts(hosts.checkHandedCertificates, "hosts read"),

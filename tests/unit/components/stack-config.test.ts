@@ -46,6 +46,15 @@ describe("in a project named shop", () => {
     pulumi.runtime.setAllConfig(config, secrets);
   }
 
+  test.each([
+    [90, []],
+    [100, [expect.stringMatching(/has 101 KiB.*limits.md#a-long-stack-config/)]],
+  ])("only a config near the length that Pulumi can pass gets a warning: %i KiB", async (size, expected) => {
+    await configure({ "shop:notes": "a".repeat(size * 1024) });
+    readStackConfig();
+    expect(warnings()).toEqual(expected);
+  });
+
   test("a key with the prefix etcd gets a warning, and is not applied, which would restart members", async () => {
     await configure({ "shop:replicas": "1", "etcd:tls": '{"issuer":{}}', "etcd:replica": "s3cret", "etcd:other": "1" });
     expect(readStackConfig()).toEqual({ replicas: "1" });

@@ -49,7 +49,7 @@ test("the pages and headings that messages and stack files name exist", () => {
 
 test("docs/reference/metadata.md has the labels, annotations and finalizers of the code", () => {
   const listed = found(read("docs/reference/metadata.md"), /`(pulumi-etcd\/[\w-]+)`/g);
-  expect(listed).toEqual(found(SOURCES, /(?<!resolve\()"(pulumi-etcd\/[\w-]+)"/g));
+  expect(listed).toEqual(found(SOURCES, /(?<!resolve\(|apiVersion: )"(pulumi-etcd\/[\w-]+)"/g));
 });
 
 test("docs/reference/hosts-keys.md matches the schema (`make schema` writes it)", () => {

@@ -13,17 +13,15 @@ export interface Action<In = void, Out = void, P extends Ports = Ports> {
   /** Like `needsKubernetes`, for actions that require hosts. */
   needsHosts?: true;
   /**
-   * How to plan the action for a read-only account, which cannot query members or read Secrets: with `plan`, with
-   * `assume`, or with a dedicated function. `skip` means no steps and an undefined result. `problems` is never called.
+   * How to plan the action for a read-only account, which cannot query members or read Secrets: with `plan`, or with a
+   * dedicated function. `skip` means no steps and an undefined result. `problems` is never called.
    */
-  readOnly: "plan" | "assume" | "skip" | Action<In, Out, P>["plan"];
+  readOnly: "plan" | "skip" | Action<In, Out, P>["plan"];
   /** The reasons to refuse the action. */
   problems?(planning: Planning<P>, input: In): Promise<CodedProblem[]>;
   /** Returns the action's steps and the state after them. Changes nothing. */
   plan(planning: Planning<P>, input: In): Promise<Planned<Out>>;
   run(running: Running<P>, input: In): Promise<Out>;
-  /** Like `plan`, but without querying members or reading Secrets. See `readOnly`. */
-  assume?(planning: Planning<P>, input: In): Promise<Planned<Out>>;
   /**
    * Set if the action is planned from the live cluster, so that planning it again would repeat the same work. Not for
    * actions with a result.

@@ -48,7 +48,6 @@ export async function checkApplications(planning: Planning<KubePorts>, finalCas:
 export const restartApplications: KubeAction<Trust | undefined> = {
   needsKubernetes: true,
   keepsState: true,
-  readOnly: "assume",
 
   async plan(planning, finalCas) {
     const restarts = await predictRestarts(planning, finalCas);
@@ -70,7 +69,7 @@ export const restartApplications: KubeAction<Trust | undefined> = {
     };
   },
 
-  async assume(planning) {
+  async readOnly(planning) {
     const { spec } = planning.request;
     const { aliases } = classify(planning.previous, spec);
     const due = declaredWorkloads(spec).filter(

@@ -22,8 +22,7 @@ export const repairCaFiles: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
   sharesReads: true,
-  readOnly: "assume",
-  assume: async () => ({}),
+  readOnly: "skip",
 
   async plan(planning) {
     if (!servesOldServerCert((await planning.live()).observation)) return {};

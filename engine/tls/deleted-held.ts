@@ -14,8 +14,7 @@ export const restoreOldServerCert: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
   sharesReads: true,
-  readOnly: "assume",
-  assume: async () => ({}),
+  readOnly: "skip",
 
   async plan(planning) {
     const isPlanned = planning.partsOf(restoreOldServerCert).some(({ mends }) => mends);

@@ -68,8 +68,7 @@ export function changesSource(previous: EtcdSpec | undefined, { tls }: EtcdSpec)
 export const copyOldServerCert: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
-  readOnly: "assume",
-  assume: async ({ cluster }) => ({ steps: [heldStep("hold-server", cluster.spec)] }),
+  readOnly: async ({ cluster }) => ({ steps: [heldStep("hold-server", cluster.spec)] }),
 
   async plan({ cluster }) {
     await assertSecretPermissions(cluster);

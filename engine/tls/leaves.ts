@@ -28,9 +28,8 @@ export const deleteTestCertificates: KubeAction = {
   isPlannedOnce: true,
   keepsState: true,
   sharesReads: true,
-  readOnly: "assume",
+  readOnly: "skip",
   plan: async ({ cluster }) => ({ steps: (await hasProbes(cluster)) ? [{ kind: "delete-probes" }] : [] }),
-  assume: async () => ({}),
 
   async run({ cluster, journal }) {
     if (await deleteProbes(cluster)) journal.note({ kind: "delete-probes" }, "CertificateSynced");
@@ -75,7 +74,6 @@ function dropSteps(spec: EtcdSpec, names: string[]): PlanStep[] {
 export const reissueCertificates: KubeAction<Trust | undefined, boolean | undefined> = {
   needsKubernetes: true,
   sharesReads: true,
-  readOnly: "assume",
 
   async plan(planning, finalCas) {
     const { cluster, previous } = planning;
@@ -88,7 +86,7 @@ export const reissueCertificates: KubeAction<Trust | undefined, boolean | undefi
     return { steps, result: steps.length > 0 };
   },
 
-  async assume({ previous, request }) {
+  async readOnly({ previous, request }) {
     const steps = reissueSteps(previous!, request.spec);
     return { steps, result: steps.length > 0 };
   },
@@ -104,14 +102,13 @@ export const reissueCertificates: KubeAction<Trust | undefined, boolean | undefi
 export const copyLeaves: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
-  readOnly: "assume",
 
   async plan({ cluster }) {
     await assertSecretPermissions(cluster);
     return {};
   },
 
-  assume: async (planning) => ({
+  readOnly: async (planning) => ({
     steps: movedSecrets((await planning.look()).observation).map(({ from, secretName }) => ({
       kind: "copy-secret",
       secret: secretName,
@@ -142,9 +139,8 @@ export const awaitNewCertificates: Action = {
 const checkServing: Action<void, boolean> = {
   keepsState: true,
   sharesReads: true,
-  readOnly: "assume",
+  readOnly: async () => ({ result: true }),
   plan: async (planning) => ({ result: await isServing(planning) }),
-  assume: async () => ({ result: true }),
   run: isServing,
 };
 

@@ -19,8 +19,7 @@ export const warnOfOldCa: KubeAction<Trust | undefined> = {
   needsKubernetes: true,
   keepsState: true,
   sharesReads: true,
-  readOnly: "assume",
-  assume: async () => ({}),
+  readOnly: "skip",
   plan: async (planning, finalCas) => ({ warnings: await findWarnings(planning, finalCas) }),
 
   /** Warns only about what the preview could not know without asking an issuer. */

@@ -55,8 +55,7 @@ export async function mentionPause(planning: Planning, finalCas: Trust | undefin
 export const renewOldServerCert: KubeAction<void, boolean | undefined> = {
   needsKubernetes: true,
   keepsState: true,
-  readOnly: "assume",
-  assume: async () => ({ result: false }),
+  readOnly: async () => ({ result: false }),
 
   async plan(planning) {
     const renewal = await findRenewal(planning);

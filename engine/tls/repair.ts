@@ -23,14 +23,12 @@ export const renewExpired: KubeAction<RenewalPhase> = {
   needsKubernetes: true,
   keepsState: true,
   sharesReads: true,
-  readOnly: "assume",
+  readOnly: "skip",
 
   async plan(planning, when) {
     const { found, steps } = await previewMounts((await planning.live()).observation, when);
     return { steps, mends: found };
   },
-
-  assume: async () => ({}),
 
   async run(running, when) {
     const { observation } = await running.look();
@@ -44,7 +42,7 @@ export const renewExpired: KubeAction<RenewalPhase> = {
 export const findBrokenTrust: Action<{ wanted: Trust | undefined; phase: RenewalPhase }, Finding> = {
   keepsState: true,
   sharesReads: true,
-  readOnly: "assume",
+  readOnly: "skip",
 
   async plan(planning, { wanted, phase }) {
     if (planning.did(repairTrust)) return { result: undefined };
@@ -55,8 +53,6 @@ export const findBrokenTrust: Action<{ wanted: Trust | undefined; phase: Renewal
     const keepsCa = !wanted && !classify(planning.previous, planning.request.spec).caMayChange;
     return { mends: true, result: await leftOf(planning, keepsCa ? { blocked: cause } : found, phase) };
   },
-
-  assume: async () => ({ result: undefined }),
 
   async run(running, { wanted }) {
     const { observation } = await running.look();

@@ -27,9 +27,8 @@ function unknownVersion(): string {
 export const beforeVersion: Action<Plan, VersionStep[]> = {
   keepsState: true,
   sharesReads: true,
-  readOnly: "assume",
+  readOnly: (planning, plan) => planPreparation(planning, plan, assumedVersions),
   plan: (planning, plan) => planPreparation(planning, plan, reportedVersions),
-  assume: (planning, plan) => planPreparation(planning, plan, assumedVersions),
   run: async (running, plan) =>
     prepareVersion(
       wantedCluster(running.request, await running.look()),

@@ -129,7 +129,7 @@ class ReadOnlyPlanner extends Planner {
   protected override async plan<In, Out>(action: Action<In, Out>, input: In): Promise<Planned<Out>> {
     const { readOnly } = action;
     if (readOnly === "skip") return {} as Planned<Out>;
-    const plan = typeof readOnly === "function" ? readOnly : (action[readOnly] ?? action.plan);
+    const plan = readOnly === "plan" ? action.plan : readOnly;
     const part = await plan(this, input);
     const observation = part.after?.observation;
     // An empty list would mean that no member is registered.

@@ -14,7 +14,7 @@ import { planAttempt } from "./threshold";
  * `attempt`. That may fail, so it comes this late, where it holds up no renewal.
  */
 export const disarm: Operation<{ attempt?: MaintenancePlan }> = {
-  readOnly: "assume",
+  readOnly: "skip",
 
   async due(update) {
     // Restored data has no alarms.
@@ -39,8 +39,6 @@ export const disarm: Operation<{ attempt?: MaintenancePlan }> = {
     const voters = planning.request.spec.replicas;
     return (await isRaised(planning)) ? { steps: [{ during: "maintenance", kind: "disarm", voters }] } : {};
   },
-
-  assume: async () => ({}),
 
   async run(running, { attempt }) {
     const state = await running.look();

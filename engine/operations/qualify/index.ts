@@ -12,8 +12,7 @@ export const addUsersBeforeRestarts: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
   sharesReads: true,
-  readOnly: "assume",
-  assume: async () => ({}),
+  readOnly: "skip",
 
   async plan(planning) {
     const earlier = planning.parts.flatMap(({ steps = [] }) => steps);

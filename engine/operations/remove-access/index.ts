@@ -33,8 +33,7 @@ export const removeAccess: KubeAction<Removal> = {
   needsKubernetes: true,
   sharesReads: true,
   keepsState: true,
-  readOnly: "assume",
-  assume: planFromConfig,
+  readOnly: planFromConfig,
 
   async plan(planning, removal) {
     const observation = await membersWithUsers(planning);

@@ -10,11 +10,9 @@ export { keepData } from "./take";
 const STEP: PlanStep = { kind: "take-snapshot" };
 
 const snapshot: Action = {
-  readOnly: "assume",
-  plan: async ({ cluster }) => ({ steps: (await hasSnapshot(cluster, cluster.spec)) ? [] : [STEP] }),
-
   /** The CronJob's snapshots do not count, because they lack the newest data. */
-  assume: async () => ({ steps: [STEP] }),
+  readOnly: async () => ({ steps: [STEP] }),
+  plan: async ({ cluster }) => ({ steps: (await hasSnapshot(cluster, cluster.spec)) ? [] : [STEP] }),
 
   async run(running) {
     const { observation } = await running.look();

@@ -1,4 +1,4 @@
-import type { CodedProblem, EtcdSpec } from "../../config";
+import { type CodedProblem, codedProblem, type EtcdSpec } from "../../config";
 import type { LiveWorkload } from "../ports";
 import type { Cluster } from "./cluster";
 import { Refusal } from "./refusal";
@@ -36,11 +36,7 @@ export async function readWorkload(cluster: Cluster): Promise<LiveWorkload | und
 }
 
 function stuck({ name, namespace }: EtcdSpec, { kind }: LiveWorkload): CodedProblem {
-  return {
-    code: "ETCD_DELETION_BLOCKED",
-    path: "etcd:name",
-    value: name,
-    rule: `${kind} ${namespace}/${name} is being deleted by somebody else; a change that is applied to it now would be deleted with it`,
-    fix: `Wait until it is gone, or find out what blocks its deletion (\`kubectl -n ${namespace} get pods\`; metadata.finalizers), then run the update again; its volumes stay`,
-  };
+  const rule = `${kind} ${namespace}/${name} is being deleted by somebody else; a change that is applied to it now would be deleted with it`;
+  const fix = `Wait until it is gone, or find out what blocks its deletion (\`kubectl -n ${namespace} get pods\`; metadata.finalizers), then run the update again; its volumes stay`;
+  return codedProblem("ETCD_DELETION_BLOCKED", "name", name, rule, fix);
 }

@@ -31,17 +31,11 @@ export async function readVersionedUser(
   path: string,
 ): Promise<EtcdUser & { version: string | undefined }> {
   const secret = await kube.get("v1", "Secret", namespace, secretName);
-  const found = { path, value: secretName };
+  const found = { code: "ETCD_AUTH_FAILED", path, value: secretName } as const;
   if (!secret) {
-    throw new Refusal([
-      {
-        code: "ETCD_AUTH_FAILED",
-        ...found,
-        rule: `Secret ${namespace}/${secretName} does not exist`,
-        fix: `Create it (${makeSecret(namespace, secretName, user)}), or name a Secret that exists`,
-        missing: true,
-      },
-    ]);
+    const rule = `Secret ${namespace}/${secretName} does not exist`;
+    const fix = `Create it (${makeSecret(namespace, secretName, user)}), or name a Secret that exists`;
+    throw new Refusal([{ ...found, rule, fix, missing: true }]);
   }
   const { username, password, formerPassword } = (secret.data ?? {}) as Record<string, string>;
   if (username && password) {
@@ -54,14 +48,8 @@ export async function readVersionedUser(
   }
   const lacking = [username ? [] : "username", password ? [] : "password"].flat().join(" and no ");
   const rule = `Secret ${namespace}/${secretName} must have the keys username and password, but has no ${lacking}`;
-  throw new Refusal([
-    {
-      code: "ETCD_AUTH_FAILED",
-      ...found,
-      rule,
-      fix: `Add what is missing, or name another Secret (${makeSecret(namespace, "NAME", user)})`,
-    },
-  ]);
+  const fix = `Add what is missing, or name another Secret (${makeSecret(namespace, "NAME", user)})`;
+  throw new Refusal([{ ...found, rule, fix }]);
 }
 
 function decode(base64: string): string {

@@ -1,7 +1,15 @@
-import { bootstrapName, type EtcdSpec, ledgerName } from "../../config";
-import { labels, SNAPSHOT_IN_USE, shutsOut } from "../../manifests";
-import type { KubePort, LedgerStore, LivePod, LockPort, MembersPort, PlatformPorts, Ports } from "../ports";
-import { revocationsOn } from "./revocation-store";
+import { bootstrapName, type EtcdSpec, issuedRecordName, ledgerName, revocationsName } from "../../config";
+import { CRL_FILE, LIST_FILE, labels, renderRevocations, SNAPSHOT_IN_USE, shutsOut } from "../../manifests";
+import type {
+  KubePort,
+  LedgerStore,
+  LivePod,
+  LockPort,
+  MembersPort,
+  PlatformPorts,
+  Ports,
+  RevocationStore,
+} from "../ports";
 import { certificatesOn } from "./secrets";
 
 /** The name of the Lease that identifies a cluster's running update. */
@@ -57,18 +65,40 @@ const LEDGER_KEY = "ledger.json";
 
 function ledgerOn(kube: KubePort): LedgerStore {
   return {
-    async read(cluster) {
-      const [namespace, name] = [cluster.namespace, ledgerName(cluster)];
-      return {
-        text: (await kube.configMapData(namespace, name))?.[LEDGER_KEY],
-        place: `ConfigMap ${namespace}/${name}`,
-      };
-    },
-
+    read: (cluster) => readText(kube, cluster.namespace, ledgerName(cluster), LEDGER_KEY),
     async write(cluster, text, inUse = "") {
       const metadata = { name: ledgerName(cluster), namespace: cluster.namespace, labels: labels(cluster, "ledger") };
       const data = { [LEDGER_KEY]: text, [SNAPSHOT_IN_USE]: inUse };
       await kube.apply({ apiVersion: "v1", kind: "ConfigMap", metadata, data });
     },
   };
+}
+
+const RECORD_KEY = "issued.json";
+
+/** Two ConfigMaps, because only the list belongs in a lock file: the record changes with every renewal. */
+function revocationsOn(kube: KubePort): RevocationStore {
+  return {
+    read: (cluster) => readText(kube, cluster.namespace, issuedRecordName(cluster), RECORD_KEY),
+    async write(cluster, text) {
+      const { namespace } = cluster;
+      const metadata = { name: issuedRecordName(cluster), namespace, labels: labels(cluster, "ledger") };
+      await kube.apply(
+        { apiVersion: "v1", kind: "ConfigMap", metadata, data: { [RECORD_KEY]: text } },
+        { isInert: true },
+      );
+    },
+
+    async lists(cluster) {
+      const found = await kube.get("v1", "ConfigMap", cluster.namespace, revocationsName(cluster));
+      const { data, binaryData } = (found ?? {}) as Record<string, Record<string, string> | undefined>;
+      return [found && { json: data?.[LIST_FILE] ?? "", crl: binaryData?.[CRL_FILE] ?? "" }];
+    },
+
+    writeList: async (cluster, files) => void (await kube.apply(renderRevocations(cluster, files))),
+  };
+}
+
+async function readText(kube: KubePort, namespace: string, name: string, key: string) {
+  return { text: (await kube.configMapData(namespace, name))?.[key], place: `ConfigMap ${namespace}/${name}` };
 }

@@ -25,9 +25,7 @@ export async function carryOutSteps<Seen, Step>(
   change: StepwiseChange<Seen, Step>,
 ): Promise<void> {
   for (;;) {
-    const seen = await cluster.wait("ETCD_NO_ANSWER", "the members to answer", async () => ({
-      done: await change.look(),
-    }));
+    const seen = await cluster.retry("the members to answer", () => change.look());
     const step = change.next(seen);
     if (!step) return;
     await perform(cluster, journal, change, step);

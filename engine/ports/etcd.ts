@@ -149,11 +149,7 @@ export interface EtcdPort {
    * Opens a connection with the address's scheme and credentials, and returns the result: `accepted` (an etcd call
    * succeeded), `refused` (the member refused the handshake or the call), `unreachable`.
    */
-  probe(
-    member: MemberAddress,
-    deadlineMs: number,
-    target?: ProbeTarget,
-  ): Promise<"accepted" | "refused" | "unreachable">;
+  probe(member: MemberAddress, deadlineMs: number, target?: ProbeTarget): Promise<ProbeResult>;
   /** ID of the member that runs in the pod, in hexadecimal. A member reports it even before it serves clients. */
   identity(pod: PodAddress, deadlineMs: number): Promise<string>;
   /** Like `identity`, plus other facts that a member reports even if it refuses every client. */
@@ -224,6 +220,8 @@ export interface ProbeTarget {
   port?: number;
   protocol: "http" | "grpc" | "metrics";
 }
+
+export type ProbeResult = "accepted" | "refused" | "unreachable";
 
 /** An etcd user. */
 export interface EtcdUser {

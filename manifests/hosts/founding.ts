@@ -2,7 +2,7 @@ import { isIPv4 } from "node:net";
 import { type EtcdSpec, type HostSpec, type HostsSpec, PEER_PORT } from "../../config";
 import { closedBootstrap, openBootstrap } from "../bootstrap";
 import { finalStage } from "../stages";
-import { bootstrapFile, type HostFile, layoutOf } from "./layout";
+import { bootstrapFile, type HostFile, layoutOf, rootFile } from "./layout";
 import { PUT, putFileUntil, quote, shellScript } from "./script";
 import { hostFlags } from "./unit";
 
@@ -20,7 +20,6 @@ export function foundingFiles(
 ): HostFile[] {
   const hosts = spec.hosts!;
   const script = `${layoutOf(hosts).state}/founding.sh`;
-  const own = { mode: "0644", owner: "root:root" };
   const unit = [
     "[Unit]",
     `Description=first start of ${hosts.service}.service`,
@@ -35,8 +34,8 @@ export function foundingFiles(
     "WantedBy=multi-user.target",
   ];
   return [
-    { path: script, ...own, content: foundingScript(spec, ordinal, trustRevision, listens) },
-    { path: `/etc/systemd/system/${foundingService(hosts)}`, ...own, content: unit.join("\n") },
+    rootFile(script, foundingScript(spec, ordinal, trustRevision, listens)),
+    rootFile(`/etc/systemd/system/${foundingService(hosts)}`, unit.join("\n")),
   ];
 }
 

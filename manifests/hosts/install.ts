@@ -4,7 +4,16 @@ import { finalStage } from "../stages";
 import { memberBundleKey, normalizeTrust, TRUST_BUNDLE_KEY, trustRevision } from "../trust-bundle";
 import { foundingFiles, foundingService } from "./founding";
 import { type HostSet, renderHostSet } from "./host-set";
-import { bootstrapFile, foldersOf, type HostFile, layoutOf, leafFiles, leafFolder, trustFiles } from "./layout";
+import {
+  bootstrapFile,
+  foldersOf,
+  type HostFile,
+  layoutOf,
+  leafFiles,
+  leafFolder,
+  rootFile,
+  trustFiles,
+} from "./layout";
 import { makeFolder, makeUser, PUT, putFile, quote, shellScript } from "./script";
 
 /** The certificates and CAs to install with a member, PEM. */
@@ -32,12 +41,11 @@ export function filesOf(
   const { nextUnit, record, unit } = layoutOf(hosts);
   const set = renderInstalled(spec, material?.ca, owner);
   const text = set.spec.template.units[memberName(spec, ordinal)]!;
-  const own = { mode: "0644", owner: "root:root" };
   return [
     ...(spec.tls && material ? materialFiles(spec, material) : []),
-    { path: record, ...own, content: JSON.stringify(set.metadata.annotations) },
-    { path: nextUnit, ...own, content: text },
-    { path: unit, ...own, content: text },
+    rootFile(record, JSON.stringify(set.metadata.annotations)),
+    rootFile(nextUnit, text),
+    rootFile(unit, text),
   ];
 }
 

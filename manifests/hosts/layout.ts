@@ -107,6 +107,11 @@ export interface HostFile extends HostFolder {
   content: string;
 }
 
+/** A file of root that every user can read. */
+export function rootFile(path: string, content: string): HostFile {
+  return { path, mode: "0644", owner: "root:root", content };
+}
+
 /** The directories of a member, parents first. etcd refuses a data directory that other users can read. */
 export function foldersOf(hosts: HostsSpec): HostFolder[] {
   const { tls, trust, state } = layoutOf(hosts);
@@ -141,17 +146,12 @@ export function leafFiles(hosts: HostsSpec, name: string, leaf: { certificate: s
 /** The trust bundle, with a file for each key of the ConfigMap. */
 export function trustFiles(hosts: HostsSpec, data: Record<string, string>): HostFile[] {
   const { trust } = layoutOf(hosts);
-  return Object.entries(data).map(([key, content]) => ({
-    path: `${trust}/${key}`,
-    mode: "0644",
-    owner: "root:root",
-    content,
-  }));
+  return Object.entries(data).map(([key, content]) => rootFile(`${trust}/${key}`, content));
 }
 
 /** The bootstrap variables. systemd reads the file at every start of the service. */
 export function bootstrapFile(hosts: HostsSpec, data: Bootstrap): HostFile {
-  return { path: layoutOf(hosts).bootstrap, mode: "0644", owner: "root:root", content: bootstrapText(data) };
+  return rootFile(layoutOf(hosts).bootstrap, bootstrapText(data));
 }
 
 export function bootstrapText(data: Bootstrap): string {

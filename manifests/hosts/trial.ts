@@ -1,12 +1,10 @@
 import type { HostSpec, HostsSpec } from "../../config";
 import { readerFlags } from "../stopped-volume";
 import { type TrialPlace, trialFlags } from "../trial";
-import { type HostFile, layoutOf, metricsAddress } from "./layout";
+import { type HostFile, layoutOf, metricsAddress, rootFile } from "./layout";
 
 /** The trial etcd runs next to the member, on loopback. */
 export const TRIAL_PORT_OFFSET = 10;
-
-const OF_ROOT = { mode: "0644", owner: "root:root" };
 
 export function trialService({ service }: HostsSpec): string {
   return `${service}-trial.service`;
@@ -26,7 +24,7 @@ export function trialPlace(hosts: HostsSpec, host: HostSpec, copy: string): Tria
 
 /** The trial's unit file, and the CA of its only client. */
 export function trialFiles(hosts: HostsSpec, place: TrialPlace, clientCa: string): HostFile[] {
-  return [{ path: place.caFile, ...OF_ROOT, content: clientCa }, trialUnit(hosts, trialFlags(place))];
+  return [rootFile(place.caFile, clientCa), trialUnit(hosts, trialFlags(place))];
 }
 
 /** A reader takes the place of the trial, and runs on the data of the host's stopped member. */
@@ -50,5 +48,5 @@ function trialUnit(hosts: HostsSpec, flags: string[], settings: string[] = []): 
     "NoNewPrivileges=true",
     ...settings,
   ];
-  return { path: `/etc/systemd/system/${trialService(hosts)}`, ...OF_ROOT, content: unit.join("\n") };
+  return rootFile(`/etc/systemd/system/${trialService(hosts)}`, unit.join("\n"));
 }

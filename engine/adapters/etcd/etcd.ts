@@ -16,6 +16,7 @@ import {
   type MemberStorage,
   type MemberVersions,
   type PodAddress,
+  type ProbeResult,
   type ProbeTarget,
   type PublicStatus,
   tolerate,
@@ -233,11 +234,7 @@ export class EtcdAdapter implements EtcdPort {
   }
 
   /** See `probeMember`. */
-  probe(
-    member: MemberAddress,
-    deadlineMs: number,
-    target?: ProbeTarget,
-  ): Promise<"accepted" | "refused" | "unreachable"> {
+  probe(member: MemberAddress, deadlineMs: number, target?: ProbeTarget): Promise<ProbeResult> {
     return probeMember(
       this.#transport,
       member,

@@ -1,7 +1,7 @@
 import { performance } from "node:perf_hooks";
 import type { Duplex } from "node:stream";
 import type { Scheme } from "../../../config";
-import type { MemberAddress, ProbeTarget } from "../../ports";
+import type { MemberAddress, ProbeResult, ProbeTarget } from "../../ports";
 import { type Transport, TransportError } from "../transport";
 import { EtcdError } from "./error";
 import { get } from "./http";
@@ -35,7 +35,7 @@ export async function probeMember(
   member: MemberAddress,
   target: Required<ProbeTarget>,
   deadlineMs: number,
-): Promise<"accepted" | "refused" | "unreachable"> {
+): Promise<ProbeResult> {
   const deadline = performance.now() + deadlineMs;
   const fail = (code: string, detail: string, cause?: Error) =>
     new EtcdError({ member: member.pod, call: "probe", code, detail, deadlineMs }, { cause });

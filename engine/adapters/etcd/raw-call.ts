@@ -22,35 +22,27 @@ export function rawCall(
   options: CallOptions,
   signal?: AbortSignal,
 ): Promise<Buffer> {
-  const { client: pool } = client.maintenance as unknown as { client: Pool };
   const same = (bytes: Buffer) => bytes;
-  return pool.withConnection(
-    "Maintenance",
-    (connection) =>
-      new Promise((resolve, reject) => {
-        const path = `/etcdserverpb.${method}`;
-        const call = connection.client.makeUnaryRequest(
-          path,
-          same,
-          same,
-          request,
-          connection.metadata,
-          options,
-          (error, answer) => (error ? reject(error) : resolve(answer ?? Buffer.alloc(0))),
-        );
-        signal?.addEventListener("abort", () => call.cancel(), { once: true });
-      }),
-  );
+  return overConnection(client, ({ client: grpc, metadata }, resolve, reject) => {
+    const path = `/etcdserverpb.${method}`;
+    const call = grpc.makeUnaryRequest(path, same, same, request, metadata, options, (error, answer) =>
+      error ? reject(error) : resolve(answer ?? Buffer.alloc(0)),
+    );
+    signal?.addEventListener("abort", () => call.cancel(), { once: true });
+  });
 }
 
 /** Waits until the connection is established, without calling a method. */
 export function connected(client: Etcd3, deadline: number): Promise<void> {
+  return overConnection(client, (connection, resolve, reject) => {
+    connection.client.waitForReady(deadline, (error) => (error ? reject(error) : resolve()));
+  });
+}
+
+function overConnection<T>(
+  client: Etcd3,
+  send: (connection: Connection, resolve: (value: T) => void, reject: (error: Error) => void) => void,
+): Promise<T> {
   const { client: pool } = client.maintenance as unknown as { client: Pool };
-  return pool.withConnection(
-    "Maintenance",
-    (connection) =>
-      new Promise((resolve, reject) => {
-        connection.client.waitForReady(deadline, (error) => (error ? reject(error) : resolve()));
-      }),
-  );
+  return pool.withConnection("Maintenance", (each) => new Promise((resolve, reject) => send(each, resolve, reject)));
 }

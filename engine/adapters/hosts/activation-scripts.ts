@@ -9,6 +9,7 @@ import {
   PUT,
   putFile,
   quote,
+  rootFile,
   shellScript,
 } from "../../../manifests";
 import { stampOf } from "./copied-binary";
@@ -127,7 +128,7 @@ export function activateScript(hosts: HostsSpec, expected: string): string {
     `mkdir -p -m 0755 ${dropIns}`,
     // The next unit file may have no drop-in beside it: install scripts write none.
     `if [ -e ${quote(nextDropIn)} ]; then put ${own.paths} 0644 root:root <${quote(nextDropIn)}; else`,
-    ...putFile({ path: own.paths, mode: "0644", owner: "root:root", content: dropInOf(hosts, "") }),
+    ...putFile(rootFile(own.paths, dropInOf(hosts, ""))),
     "fi",
     `if [ -e ${quote(adopted)} ]; then mv -f ${quote(adopted)} ${own.adopted}; fi`,
     `put ${unit} 0644 root:root <${quote(nextUnit)}`,

@@ -14,24 +14,18 @@ export function foreignFileProblems(
 ): AdoptionProblem[] {
   const problems: AdoptionProblem[] = [];
   if (foreign !== undefined && !adopts) {
-    problems.push({
-      code: "ETCD_HOST_MISMATCH",
-      path: "etcd:service",
-      value: service,
-      rule: `${name} has a service of this name that was not created by this program: ${foreign}`,
-      fix: "To adopt the etcd that it runs, set adopt. Otherwise set another name, or remove that service, with its package if it has one",
-    });
+    const rule = `${name} has a service of this name that was not created by this program: ${foreign}`;
+    const fix =
+      "To adopt the etcd that it runs, set adopt. Otherwise set another name, or remove that service, with its package if it has one";
+    problems.push(codedProblem("ETCD_HOST_MISMATCH", "service", service, rule, fix));
   }
   // An interrupted installation has already written the next unit file, so the data may be the member's own.
   const isOwn = (installed || next) && (place.dataDir ?? dataDir) === dataDir;
   if (data.length > 0 && !isOwn && kept === "" && !adopts) {
-    problems.push({
-      code: "ETCD_HOST_MISMATCH",
-      path: "etcd:dataDir",
-      value: dataDir,
-      rule: `${name} has files in this directory: ${data.join(", ")}. They belong to another member, or to another program`,
-      fix: "If this is the data of this member, mark it as docs/hosts-recovery.md says (Start from data without a mark). If an etcd runs on it, set adopt. Otherwise set another directory",
-    });
+    const rule = `${name} has files in this directory: ${data.join(", ")}. They belong to another member, or to another program`;
+    const fix =
+      "If this is the data of this member, mark it as docs/hosts-recovery.md says (Start from data without a mark). If an etcd runs on it, set adopt. Otherwise set another directory";
+    problems.push(codedProblem("ETCD_HOST_MISMATCH", "dataDir", dataDir, rule, fix));
   }
   const isOpened = hasPrivateFolder && foreign !== undefined && !next;
   if ((foreignFiles.length > 0 && !installed) || isOpened) {

@@ -7,6 +7,7 @@ import {
   type KubeObject,
   memberBundleKey,
   metricsAddress,
+  rootFile,
   TEMPLATE_HASH,
   TRIAL_PORT_OFFSET,
   TRUST_REVISION,
@@ -21,7 +22,7 @@ import {
   type Named,
   type PlatformPorts,
 } from "../../ports";
-import type { UnitRestarting } from "../../ports/stopping";
+import type { Eviction, UnitRestarting } from "../../ports/stopping";
 import type { Memory } from "../memory";
 import type { ForeignMember } from "./adoption";
 import { CertificateFiles } from "./certificate-files";
@@ -49,7 +50,7 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
   readonly #hosts: Host[];
   readonly #previous: Host[];
   readonly #spec: HostsSpec;
-  readonly #cluster: Pick<EtcdSpec, "name" | "namespace">;
+  readonly #cluster: Named;
   readonly #upload: HostsAccess["upload"];
   readonly #adopts: boolean;
   readonly #memory: Memory | undefined;
@@ -184,16 +185,15 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
     const { metadata, spec } = workload as HostSet;
     const revision = spec.template.metadata.annotations[TRUST_REVISION];
     const bundle = revision === undefined ? [] : trustFiles(this.#spec, await this.#bundleOf(revision));
-    const own = { mode: "0644", owner: "root:root" };
     await this.#each(async (host) => {
       if (this.#upload) await host.upload(this.#upload);
       const { record, nextUnit, nextDropIn } = host.layout();
       const unit = spec.template.units[host.name] ?? "";
       const files = [
         ...bundle,
-        { path: record, ...own, content: JSON.stringify(metadata.annotations ?? {}) },
-        { path: nextDropIn, ...own, content: dropInOf(this.#spec, unit) },
-        { path: nextUnit, ...own, content: unit },
+        rootFile(record, JSON.stringify(metadata.annotations ?? {})),
+        rootFile(nextDropIn, dropInOf(this.#spec, unit)),
+        rootFile(nextUnit, unit),
       ];
       await host.write(files);
       await host.prepareAdoption();
@@ -207,10 +207,7 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
     return { [key]: pem };
   }
 
-  async restart(
-    _cluster: Named,
-    { name, uid }: Pick<LivePod, "name" | "uid">,
-  ): Promise<"evicted" | "blocked" | "gone"> {
+  async restart(_cluster: Named, { name, uid }: Pick<LivePod, "name" | "uid">): Promise<Eviction> {
     const host = this.#hosts.find((each) => each.name === name);
     if (!host) throw new Error(`${name}: no such host`);
     return host.activate(uid);

@@ -1,6 +1,6 @@
 import { basename, dirname } from "node:path/posix";
 import type { HostsAccess, HostsSpec, RuleAndFix } from "../../../config";
-import { type Bootstrap, bootstrapFile, type HostFile, OWNER, quote, trustFiles } from "../../../manifests";
+import { type Bootstrap, bootstrapFile, OWNER, quote, rootFile, trustFiles } from "../../../manifests";
 import type {
   AdoptionProblem,
   FoundHost,
@@ -111,14 +111,14 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
   writeOwner(names: string[], owner: string): Promise<void> {
     return this.#on(names, async (host) => {
       const { record } = await host.state();
-      await host.write([jsonFile(host.layout().record, { ...record, [OWNER]: owner })]);
+      await host.write([rootFile(host.layout().record, JSON.stringify({ ...record, [OWNER]: owner }))]);
     });
   }
 
   async keep(marks: KeptData[]): Promise<void> {
-    await Promise.all(
-      marks.map((mark) => this.#on([mark.member], (host) => host.write([jsonFile(host.layout().kept, mark)]))),
-    );
+    const write = (mark: KeptData) =>
+      this.#on([mark.member], (host) => host.write([rootFile(host.layout().kept, JSON.stringify(mark))]));
+    await Promise.all(marks.map(write));
   }
 
   forgetKept(names: string[]): Promise<void> {
@@ -209,8 +209,4 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
   #each<T>(body: (host: Host) => Promise<T>): Promise<T[]> {
     return Promise.all(this.#hosts.map(body));
   }
-}
-
-function jsonFile(path: string, value: object): HostFile {
-  return { path, mode: "0644", owner: "root:root", content: JSON.stringify(value) };
 }

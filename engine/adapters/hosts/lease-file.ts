@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { KubeObject } from "../../../manifests";
+import { type KubeObject, rootFile } from "../../../manifests";
 import type { HostsLock } from "../../ports";
 import type { Host } from "./host";
 import { HostError } from "./host-error";
@@ -39,7 +39,7 @@ export class LeaseFile implements HostsLock {
   async #write(object: KubeObject, expected: string): Promise<KubeObject> {
     const { resourceVersion: _, ...metadata } = object.metadata;
     const content = `${JSON.stringify({ ...object, metadata })}\n`;
-    const file = { path: this.#path, mode: "0644", owner: "root:root", content };
+    const file = rootFile(this.#path, content);
     const output = await this.host.ssh.run(exchangeScript(this.host.layout().state, file, expected));
     if (output.trim().endsWith("written"))
       return { ...object, metadata: { ...metadata, resourceVersion: digest(content) } };

@@ -1,4 +1,5 @@
 import { FORMAT } from "../../../config";
+import { rootFile } from "../../../manifests";
 import type { LedgerStore } from "../../ports";
 import { ledgerInLease } from "../../upgrade";
 import type { Host } from "./host";
@@ -30,10 +31,9 @@ export class NotesFiles implements LedgerStore {
     // meantime.
     const serial = Math.max((old?.serial ?? 0) + 1, Date.now());
     const { notes, inUse: path } = this.hosts[0]!.layout();
-    const own = { mode: "0644", owner: "root:root" };
     const files = [
-      ...(inUse === undefined ? [] : [{ path, ...own, content: inUse }]),
-      { path: notes, ...own, content: JSON.stringify({ ...old, ...part, serial, format: FORMAT }) },
+      ...(inUse === undefined ? [] : [rootFile(path, inUse)]),
+      rootFile(notes, JSON.stringify({ ...old, ...part, serial, format: FORMAT })),
     ];
     await Promise.all(this.hosts.map((host) => host.write(files)));
   }

@@ -8,11 +8,10 @@ import {
   PUT,
   putFile,
   quote,
+  rootFile,
   shellScript,
 } from "../../../manifests";
 import { SECTION } from "./scripts";
-
-const READABLE = { mode: "0644", owner: "root:root" };
 
 /** Prints the sections `json` and `crl`. They are empty if the files are missing. */
 export function readRevocationsScript(hosts: HostsSpec): string {
@@ -32,11 +31,11 @@ export function writeRevocationsScript(hosts: HostsSpec, { json, crl }: ListFile
   return shellScript([
     ...PUT,
     `(umask 022; mkdir -p ${quote(hosts.configDir)})`,
-    ...makeFolder({ path: revocations, ...READABLE, mode: "0755" }),
-    `echo ${quote(crl)} | base64 -d | put ${next} ${READABLE.mode} ${READABLE.owner}`,
+    ...makeFolder({ path: revocations, mode: "0755", owner: "root:root" }),
+    `echo ${quote(crl)} | base64 -d | put ${next} 0644 root:root`,
     `test -s ${next}`,
     `sync ${next}`,
     `mv -f ${next} ${path}`,
-    ...putFile({ path: `${revocations}/${LIST_FILE}`, ...READABLE, content: json }),
+    ...putFile(rootFile(`${revocations}/${LIST_FILE}`, json)),
   ]);
 }

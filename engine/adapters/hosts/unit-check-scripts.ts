@@ -10,6 +10,7 @@ import {
   PUT,
   putFile,
   quote,
+  rootFile,
   shellScript,
 } from "../../../manifests";
 import { ownership } from "./activation-scripts";
@@ -116,8 +117,7 @@ function listenerTests({ service }: HostsSpec, unit: string): string[] {
 function underSystemd(hosts: HostsSpec, { unit, adopted }: Trial): string[] {
   const layout = layoutOf(hosts);
   const own = ownDropIns(hosts);
-  const file = (name: string, content: string): string[] =>
-    putFile({ path: name, mode: "0644", owner: "root:root", content });
+  const file = (name: string, content: string): string[] => putFile(rootFile(name, content));
   const managed = Object.entries(MANAGED).map(
     ([kind, root]) =>
       `-e '/^ *${kind}Directory=./{s|^[^=]*=|ReadWritePaths=-${root}/|;s|  *\\([^ ]\\)| -${root}/\\1|g;}'`,

@@ -27,29 +27,25 @@ export async function missingPermissions(api: ApiClient, permissions: RbacPermis
 }
 
 async function rulesIn(api: ApiClient, namespace: string): Promise<ResourceRule[]> {
-  const kind = "SelfSubjectRulesReview";
-  const answer = await api.request<{ status?: { resourceRules?: ResourceRule[] } }>({
-    method: "POST",
-    path: "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews",
-    body: { apiVersion: "authorization.k8s.io/v1", kind, spec: { namespace } },
-    verb: "create",
-    object: `${kind} for ${namespace}`,
-  });
-  return answer.status?.resourceRules ?? [];
+  return (await review(api, "SelfSubjectRulesReview", { namespace }, namespace))?.resourceRules ?? [];
 }
 
 async function isAllowed(api: ApiClient, { group, resource, verb, namespace }: RbacPermission): Promise<boolean> {
-  const kind = "SelfSubjectAccessReview";
   const [name, subresource] = resource.split("/");
   const resourceAttributes = { group, resource: name, subresource, verb, namespace };
-  const answer = await api.request<{ status?: { allowed?: boolean } }>({
+  const status = await review(api, "SelfSubjectAccessReview", { resourceAttributes }, `${verb} ${resource}`);
+  return status?.allowed === true;
+}
+
+async function review(api: ApiClient, kind: string, spec: object, subject: string) {
+  const answer = await api.request<{ status?: { resourceRules?: ResourceRule[]; allowed?: boolean } }>({
     method: "POST",
-    path: "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
-    body: { apiVersion: "authorization.k8s.io/v1", kind, spec: { resourceAttributes } },
+    path: `/apis/authorization.k8s.io/v1/${kind.toLowerCase()}s`,
+    body: { apiVersion: "authorization.k8s.io/v1", kind, spec },
     verb: "create",
-    object: `${kind} for ${verb} ${resource}`,
+    object: `${kind} for ${subject}`,
   });
-  return answer.status?.allowed === true;
+  return answer.status;
 }
 
 /** A rule with `resourceNames` does not cover all objects of the resource. */

@@ -4,6 +4,7 @@ import { text } from "node:stream/consumers";
 import WebSocket from "ws";
 import type { Pause } from "../pause";
 import { ForbiddenLine, LineError, TransportError } from "../transport";
+import { within } from "../within";
 import type { ApiServer } from "./api-server";
 import { grant } from "./error";
 import { describeNetworkError } from "./network-error";
@@ -86,13 +87,12 @@ export class PodStream extends Duplex {
     this.#socket = socket;
     socket.on("message", (message: Buffer) => this.#receive(message));
     socket.on("close", (code) => this.#end(code));
-    let timer: NodeJS.Timeout | undefined;
-    await new Promise((resolve, reject) => {
-      const late = (): Error => this.#error(`no answer within ${timeoutMs} ms`, isAsked ? TransportError : LineError);
-      timer = setTimeout(() => reject(late()), timeoutMs);
+    const opening = new Promise((resolve, reject) => {
       socket.on("open", resolve).on("error", reject);
       socket.on("unexpected-response", (_, response) => void this.#refusal(server, response).then(reject));
-    }).finally(() => clearTimeout(timer));
+    });
+    const late = (): Error => this.#error(`no answer within ${timeoutMs} ms`, isAsked ? TransportError : LineError);
+    await within(timeoutMs, opening, late);
   }
 
   #receive(message: Buffer): void {

@@ -1,4 +1,5 @@
-import { BlockList, isIP, isIPv4 } from "node:net";
+import { BlockList, isIP } from "node:net";
+import { isLoopback } from "../../../config";
 
 /**
  * The proxy for a server, from the environment: `HTTPS_PROXY` or `HTTP_PROXY` by the server's scheme, unless `NO_PROXY`
@@ -19,15 +20,11 @@ export function proxyFor(server: string, env: NodeJS.ProcessEnv): string | undef
 function isExempt(url: URL, rules: string): boolean {
   const host = url.hostname.replace(/^\[|\]$/g, "").toLowerCase();
   const port = url.port || (url.protocol === "https:" ? "443" : "80");
-  if (host === "localhost" || isLoopback(host)) return true;
+  if (isLoopback(host)) return true;
   return rules
     .split(",")
     .map((rule) => rule.trim().toLowerCase())
     .some((rule) => rule !== "" && matches(rule, host, port));
-}
-
-function isLoopback(host: string): boolean {
-  return host === "::1" || (isIPv4(host) && host.startsWith("127."));
 }
 
 function matches(rule: string, host: string, port: string): boolean {

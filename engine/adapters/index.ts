@@ -13,7 +13,6 @@ export {
 } from "./kubernetes";
 export { Memory } from "./memory";
 export { SystemClock } from "./system-clock";
-export { type Transport, TransportError } from "./transport";
 
 /** A cluster on Kubernetes does not load the SSH library. */
 export const openHosts: typeof hosts.openHosts = (...args) => (require("./hosts") as typeof hosts).openHosts(...args);

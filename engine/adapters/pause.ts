@@ -1,5 +1,4 @@
 import type { IncomingHttpHeaders } from "node:http";
-import { performance } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** How long a read waits for pauses to end. An overloaded API server asks for up to 32 s. */

@@ -11,8 +11,6 @@ export interface Transport {
   connect(pod: PodAddress, port: number, timeoutMs: number): Promise<Duplex>;
   /** The time to add to a call's deadline for network latency, in milliseconds. */
   readonly allowanceMs?: number;
-  /** Closes every connection. */
-  close(): Promise<void>;
 }
 
 /** The pod's port cannot be reached: there is no such pod, nothing listens on the port, or the network is broken. */

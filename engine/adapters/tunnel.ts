@@ -16,11 +16,12 @@ import type { Duplex } from "node:stream";
  */
 export class Tunnel {
   readonly path: string;
+  /** The last error of the far end. */
+  farError: Error | undefined;
   readonly #folder: string;
   readonly #server: Server;
   readonly #open: () => Promise<Duplex>;
   readonly #ends = new Set<Duplex>();
-  #farError: Error | undefined;
   #closed = false;
 
   /** @param open Opens a connection to the far end. */
@@ -47,11 +48,6 @@ export class Tunnel {
     return !this.#server.listening && this.#ends.size === 0;
   }
 
-  /** The last error of the far end. */
-  get farError(): Error | undefined {
-    return this.#farError;
-  }
-
   /** Stops listening and closes every connection, including those that the client still holds. */
   close(): void {
     this.#closed = true;
@@ -75,12 +71,12 @@ export class Tunnel {
       // The stream emits no event for an error that occurred before this point.
       if (far.destroyed) throw far.errored ?? new Error("the connection was closed");
     } catch (error) {
-      this.#farError = error as Error;
+      this.farError = error as Error;
       socket.destroy();
       return;
     }
     far.on("error", (error: Error) => {
-      this.#farError = error;
+      this.farError = error;
     });
     // If the far end closed normally, deliver the remaining data; if it broke, break this side, too.
     far.on("close", () => (far.readableEnded ? socket.end() : socket.destroy()));

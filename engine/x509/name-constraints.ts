@@ -31,7 +31,7 @@ function isWithin(kind: Kind, name: string, constraint: string): boolean {
     case "ips":
       return isInRange(name, constraint);
     case "uris":
-      return isBelow(hostOf(name), constraint);
+      return isBelow(URL.parse(name)?.hostname ?? "", constraint);
     case "emails":
       return constraint.includes("@")
         ? mailbox(name) === mailbox(constraint)
@@ -62,10 +62,6 @@ function isInRange(address: string, range: string): boolean {
   const list = new BlockList();
   list.addSubnet(network, Number(prefix), family);
   return list.check(address, family);
-}
-
-function hostOf(uri: string): string {
-  return URL.canParse(uri) ? new URL(uri).hostname : "";
 }
 
 function mailbox(email: string): string {

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { MemberAddress } from "../../ports";
 import type { Transport } from "../transport";
 import { Channel, type MemberCall } from "./client";
@@ -85,9 +85,7 @@ export class Channels {
 }
 
 function keyOf(member: MemberAddress): string {
-  return createHash("sha256")
-    .update(JSON.stringify({ ...member, user: undefined }))
-    .digest("hex");
+  return hash("sha256", JSON.stringify({ ...member, user: undefined }));
 }
 
 function isUnanswered(error: Error): boolean {

@@ -151,11 +151,8 @@ function securedBy(credentials: ClientCredentials, host: string): Pick<ClientOpt
 /** gRPC's status. etcd3 keeps it only in the message: `14 UNAVAILABLE: ...`. */
 function grpcStatus(error: Error): { code: string; detail: string } {
   const match = /(?:^|: )\d+ ([A-Z_]+): (.*)$/s.exec(error.message);
-  return match ? { code: match[1]!, detail: match[2]! } : { code: codeOf(error), detail: error.message };
-}
-
-function codeOf(error: Error): string {
-  return error instanceof DeadlineError ? "DEADLINE_EXCEEDED" : "UNKNOWN";
+  if (match) return { code: match[1]!, detail: match[2]! };
+  return { code: error instanceof DeadlineError ? "DEADLINE_EXCEEDED" : "UNKNOWN", detail: error.message };
 }
 
 class DeadlineError extends Error {}

@@ -1,4 +1,3 @@
-import { performance } from "node:perf_hooks";
 import type { CallOptions } from "@grpc/grpc-js";
 import type { Etcd3 } from "etcd3";
 import { CLIENT_PORT } from "../../../config";
@@ -214,22 +213,17 @@ export class EtcdAdapter implements EtcdPort {
    */
   async authentication(member: MemberAddress, deadlineMs: number): Promise<Authentication> {
     try {
-      const ask = this.#read(member, "authentication", deadlineMs, async (client, options) => {
+      return await this.#read(member, "authentication", deadlineMs, async (client, options) => {
         const { enabled: on } = await client.auth.authStatus(options);
         if (on) await client.auth.roleList(options);
         return { on };
       });
-      return await ask;
     } catch (error) {
-      if (error instanceof EtcdError && error.detail.includes("password was given for no password user"))
-        return { on: true, denied: error.detail, takesNoPassword: true };
-      if (error instanceof EtcdError && isDenial(error.detail))
-        return {
-          on: true,
-          denied: error.detail,
-          ...(error.detail.includes("permission denied") && { lacksRole: true }),
-        };
-      throw error;
+      const denied = error instanceof EtcdError ? error.detail : "";
+      if (denied.includes("password was given for no password user"))
+        return { on: true, denied, takesNoPassword: true };
+      if (!isDenial(denied)) throw error;
+      return { on: true, denied, ...(denied.includes("permission denied") && { lacksRole: true }) };
     }
   }
 

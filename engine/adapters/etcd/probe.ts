@@ -1,4 +1,3 @@
-import { performance } from "node:perf_hooks";
 import type { Duplex } from "node:stream";
 import type { Scheme } from "../../../config";
 import type { MemberAddress, ProbeResult, ProbeTarget } from "../../ports";

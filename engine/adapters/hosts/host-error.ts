@@ -1,5 +1,4 @@
-import type { FailureCode } from "../../../config";
-import { CodedError } from "../../../config";
+import { CodedError, type FailureCode } from "../../../config";
 import { Failure, type FailureKind, isFailure } from "../../ports";
 
 export type HostReason =

@@ -89,12 +89,7 @@ export interface HostState {
 export function readState(hosts: HostsSpec, sections: Record<string, string>): HostState {
   const { service = "", process = "", unit = "", next = "", record = "" } = sections;
   const { files = "", data = "", foreignFiles = "", leaf = "", log = "" } = sections;
-  const properties = Object.fromEntries(
-    service
-      .split("\n")
-      .flatMap((line) => [/^(\w+)=(.*)$/.exec(line)?.slice(1) ?? []])
-      .filter((pair) => pair.length === 2),
-  );
+  const properties = Object.fromEntries(service.matchAll(/^(\w+)=(.*)$/gm).map((match) => match.slice(1)));
   const running = annotationsIn(process.split("\n"));
   const written = annotationsIn(environmentOf(unit));
   const wanted = annotationsIn(environmentOf(next));

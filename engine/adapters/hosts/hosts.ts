@@ -24,7 +24,6 @@ import {
 } from "../../ports";
 import type { Eviction, UnitRestarting } from "../../ports/stopping";
 import type { Memory } from "../memory";
-import type { ForeignMember } from "./adoption";
 import { CertificateFiles } from "./certificate-files";
 import { Host } from "./host";
 import { jointFailure } from "./host-error";
@@ -138,7 +137,7 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
     const states = await this.#each((host) => host.state());
     const written = states.filter(({ next }) => next !== undefined);
     if (written.length < states.length) {
-      const foreign = (await this.#foreignMembers())[0];
+      const foreign = (await this.#each((host) => host.foreignMember())).find((member) => member !== undefined);
       if (foreign) return this.#set(FOREIGN_TEMPLATE, await foreign.template(spec));
       // The first update writes the unit file to every host before it installs any.
       if (states.every(({ installed, next, logHead }) => !installed && !(next && logHead))) return undefined;
@@ -169,11 +168,6 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
       ...annotations,
       object: { apiVersion: "pulumi-etcd/v1", kind: "HostSet", metadata: { ...this.#cluster }, spec: {} },
     };
-  }
-
-  /** The members that somebody else set up, and that may be adopted. */
-  async #foreignMembers(): Promise<ForeignMember[]> {
-    return (await this.#each((host) => host.foreignMember())).filter((member) => member !== undefined);
   }
 
   async pods(spec: EtcdSpec): Promise<LivePod[]> {

@@ -5,8 +5,6 @@ import type { Memory } from "../memory";
 import { SystemClock } from "../system-clock";
 import { HostsAdapter } from "./hosts";
 
-export { HostsAdapter } from "./hosts";
-
 /**
  * The engine's ports for the hosts of a spec. `close` closes the SSH connections. With `memory`, use them only for
  * reads.

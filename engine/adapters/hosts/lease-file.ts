@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { type KubeObject, rootFile } from "../../../manifests";
 import type { HostsLock } from "../../ports";
 import type { Host } from "./host";
@@ -16,7 +16,7 @@ export class LeaseFile implements HostsLock {
     const content = await this.host.ssh.run(`cat ${this.#path} 2>/dev/null || true\n`);
     if (content.trim() === "") return undefined;
     const object = JSON.parse(content) as KubeObject;
-    const metadata = { ...object.metadata, resourceVersion: digest(content) };
+    const metadata = { ...object.metadata, resourceVersion: hash("sha256", content) };
     return { ...object, metadata };
   }
 
@@ -42,11 +42,7 @@ export class LeaseFile implements HostsLock {
     const file = rootFile(this.#path, content);
     const output = await this.host.ssh.run(exchangeScript(this.host.layout().state, file, expected));
     if (output.trim().endsWith("written"))
-      return { ...object, metadata: { ...metadata, resourceVersion: digest(content) } };
+      return { ...object, metadata: { ...metadata, resourceVersion: hash("sha256", content) } };
     throw new HostError("Conflict", this.host.name, "another update has taken the Lease of this cluster");
   }
-}
-
-function digest(content: string): string {
-  return createHash("sha256").update(content).digest("hex");
 }

@@ -99,11 +99,8 @@ export class Ssh {
 
   async #exec(command: string, input: string | Readable, timeoutMs: number): Promise<string> {
     const client = await this.#connected();
-    return this.#commands.run(() => this.#perform(client, this.#asRoot(command), input, timeoutMs));
-  }
-
-  #asRoot(command: string): string {
-    return this.access.user === "root" ? command : `sudo -n ${command}`;
+    const asRoot = this.access.user === "root" ? command : `sudo -n ${command}`;
+    return this.#commands.run(() => this.#perform(client, asRoot, input, timeoutMs));
   }
 
   #perform(
@@ -171,17 +168,11 @@ export class Ssh {
 
   #connected(): Promise<Client> {
     if (this.#isClosed) return Promise.reject(this.#error("Unreachable", "the SSH connection was closed"));
-    this.#client ??= this.#connect();
-    return this.#client;
-  }
-
-  async #connect(): Promise<Client> {
-    try {
-      return await this.#dial();
-    } catch (error) {
+    this.#client ??= this.#dial().catch((error: Error) => {
       this.#client = undefined;
       throw error;
-    }
+    });
+    return this.#client;
   }
 
   async #dial(): Promise<Client> {

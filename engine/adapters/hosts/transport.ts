@@ -36,8 +36,4 @@ export class SshTransport implements Transport {
       throw new TransportError((error as Error).message);
     }
   }
-
-  async close(): Promise<void> {
-    await Promise.all([...this.#places.values()].map(({ ssh }) => ssh.close()));
-  }
 }

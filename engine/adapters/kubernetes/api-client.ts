@@ -1,4 +1,3 @@
-import { performance } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Memory } from "../memory";
 import { PATIENCE_MS } from "../pause";
@@ -71,11 +70,6 @@ export class ApiClient {
     this.server = server.address;
     this.#timeoutMs = options.timeoutMs ?? 15_000;
     this.#retryBudgetMs = options.retryBudgetMs ?? 20_000;
-  }
-
-  /** The API server's current time, in milliseconds since 1970; undefined before its first response. */
-  get serverTime(): number | undefined {
-    return this.#way.time;
   }
 
   get hasCache(): boolean {

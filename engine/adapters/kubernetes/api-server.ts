@@ -1,5 +1,4 @@
 import type { Agent } from "node:http";
-import { performance } from "node:perf_hooks";
 import { Pause } from "../pause";
 import { RoundTrip } from "../round-trip";
 import { type Answer, Connections, type HttpRequest } from "./connections";

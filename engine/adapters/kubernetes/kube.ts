@@ -26,8 +26,9 @@ import { MemberPods } from "./member-pods";
 import { admitAnew } from "./new-pod";
 import { readPages, withoutBulk } from "./pages";
 import { missingPermissions } from "./permissions";
-import { isHeldUp, livePod, type PodObject } from "./pod";
+import { isHeldUp, livePod } from "./pod";
 import { newestWarning } from "./pod-events";
+import type { PodObject } from "./pod-object";
 import { liveWorkload, podSelector } from "./workload";
 
 /** An object, or all objects of a kind if `name` is absent. */
@@ -77,7 +78,7 @@ export class KubeAdapter implements KubePort, KubeStopping, KubeDeleting {
 
   /** The API server's current time, in milliseconds since 1970; undefined before its first response. */
   get serverTime(): number | undefined {
-    return this.#api.serverTime;
+    return this.#server.time;
   }
 
   async ping(): Promise<number | undefined> {
@@ -88,7 +89,7 @@ export class KubeAdapter implements KubePort, KubeStopping, KubeDeleting {
       const version = await this.#api.request<{ minor?: string } | undefined>(request);
       // Managed clusters report versions like `33+`.
       this.#lasting.release = Number.parseInt(version?.minor ?? "", 10) || 0;
-      return this.#api.serverTime;
+      return this.#server.time;
     } catch (error) {
       if (!(error instanceof KubeError) || error.reason !== "Timeout") throw error;
       throw new KubeError({ ...request, reason: "Unreachable", server: this.#api.server, detail: "no answer in time" });

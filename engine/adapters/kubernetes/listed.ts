@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../../manifests";
 import type { Listed } from "../../ports";
 import { programExit } from "../exit-reason";
-import { containers, type PodObject } from "./pod";
+import { containers, type PodObject } from "./pod-object";
 import { rejectionIn } from "./rejection";
 
 /** Adds the information that is only available from a Pod's logs or an Event's message. */

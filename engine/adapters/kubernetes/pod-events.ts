@@ -1,6 +1,6 @@
 import { expected } from "../../ports";
 import type { ApiClient } from "./api-client";
-import type { PodObject } from "./pod";
+import type { PodObject } from "./pod-object";
 
 interface Event {
   type?: string;

@@ -4,8 +4,6 @@ import { exitCause, exitLine } from "../exit-reason";
 import { podFailure } from "./pod-failure";
 import { type ContainerStatus, condition, containers, type PodObject } from "./pod-object";
 
-export { containers, type PodObject };
-
 /** Waiting reasons that every new pod has briefly. They are not a problem by themselves. */
 const passing = new Set(["ContainerCreating", "PodInitializing"]);
 

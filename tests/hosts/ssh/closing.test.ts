@@ -1,5 +1,5 @@
 import { Client } from "ssh2";
-import { HostsAdapter } from "../../../engine/adapters/hosts";
+import { HostsAdapter } from "../../../engine/adapters/hosts/hosts";
 import { hosts, place } from "./one-host";
 import { describeWithHosts, TestHost } from "./test-host";
 

@@ -1,6 +1,6 @@
 import { createConnection } from "node:net";
 import type { Duplex } from "node:stream";
-import { type Transport, TransportError } from "../../../engine/adapters";
+import { type Transport, TransportError } from "../../../engine/adapters/transport";
 import type { PodAddress } from "../../../engine/ports";
 
 /** Dials members directly, without a port-forward. */

@@ -1,4 +1,5 @@
-import { livePod, type PodObject, podTrouble } from "../../../../engine/adapters/kubernetes/pod";
+import { livePod, podTrouble } from "../../../../engine/adapters/kubernetes/pod";
+import type { PodObject } from "../../../../engine/adapters/kubernetes/pod-object";
 
 function pod(status: PodObject["status"], metadata: Partial<PodObject["metadata"]> = {}): PodObject {
   return { metadata: { name: "etcd-1", uid: "u", ...metadata }, status };

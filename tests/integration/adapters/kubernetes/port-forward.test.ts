@@ -1,6 +1,7 @@
 import { createServer, type Server } from "node:net";
 import { type Duplex, PassThrough } from "node:stream";
-import { EtcdAdapter, PodForward, TransportError } from "../../../../engine/adapters";
+import { EtcdAdapter, PodForward } from "../../../../engine/adapters";
+import { TransportError } from "../../../../engine/adapters/transport";
 import { expected, type MemberAddress } from "../../../../engine/ports";
 import { DirectTransport } from "../direct-transport";
 import { describeWithEtcd, eventually, TestCluster, testMembers } from "../etcd/etcd-process";

@@ -1,6 +1,6 @@
 import { hostChanges } from "../../../../config";
 import type { EtcdSpec, HostsAccess } from "../../../../config/types";
-import { HostsAdapter } from "../../../../engine/adapters/hosts";
+import { HostsAdapter } from "../../../../engine/adapters/hosts/hosts";
 import { type EtcdPort, Failure, type HostsPorts } from "../../../../engine/ports";
 import { SimulatedEtcd } from "../etcd-port";
 import { EngineKilled } from "../faults";

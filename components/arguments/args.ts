@@ -236,7 +236,7 @@ export interface ClientCertificateArgs {
   annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }
 
-export interface CertificateArgs {
+export interface CertificateArgs extends Pick<ClientCertificateArgs, "subject" | "duration" | "renewBefore" | "privateKey"> {
   /** Purpose of the certificate: `server` (port 2379), `peer` (port 2380), `client` (for the administrator, CN root) or `metrics-exporter` (exists only if you list it). */
   alias: "server" | "peer" | "client" | "metrics-exporter";
   /** The cert-manager issuer for this certificate. Requires `tls.issuerRef`, which is also the default. */
@@ -249,12 +249,6 @@ export interface CertificateArgs {
   secretName?: pulumi.Input<string> | undefined;
   /** Common name (CN) of the subject, at most 64 bytes. etcd uses a client certificate's CN as the user name. Default: the client Service's name for `server`, the headless Service's name for `peer`, `root` for `client`, and the alias for `metrics-exporter`. */
   commonName?: pulumi.Input<string> | undefined;
-  /** Fields of the subject other than the common name. */
-  subject?: CertificateSubjectArgs | undefined;
-  /** Lifetime as a Go duration, at least 1h. Default: cert-manager's 2160h (90 days). With `tls.ca`, it is 8760h (a year), because only `pulumi up` renews those certificates. */
-  duration?: pulumi.Input<string> | undefined;
-  /** How long before expiry the certificate is renewed, as a Go duration: at least 5m, and less than the lifetime. Default: a third of the lifetime. */
-  renewBefore?: pulumi.Input<string> | undefined;
   /** Additional DNS names. The names that the cluster needs are always included. */
   dnsNames?: pulumi.Input<pulumi.Input<string>[]> | undefined;
   /** Additional IP addresses. The server and peer certificates already have the loopback addresses, except with `tls.qualifiedNamesOnly`. */
@@ -263,8 +257,6 @@ export interface CertificateArgs {
   uris?: pulumi.Input<pulumi.Input<string>[]> | undefined;
   /** Email addresses to add to the subject alternative names. Not allowed with `tls.ca`. */
   emailAddresses?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** The certificate's key. */
-  privateKey?: CertificatePrivateKeyArgs | undefined;
   /** Additional key usages, as cert-manager spells them. The usages that etcd needs are always included. */
   usages?: pulumi.Input<pulumi.Input<"signing" | "digital signature" | "content commitment" | "key encipherment" | "key agreement" | "data encipherment" | "cert sign" | "crl sign" | "encipher only" | "decipher only" | "any" | "server auth" | "client auth" | "code signing" | "email protection" | "s/mime" | "ipsec end system" | "ipsec tunnel" | "ipsec user" | "timestamping" | "ocsp signing" | "microsoft sgc" | "netscape sgc">[]> | undefined;
 }
@@ -382,24 +374,7 @@ export interface IssuerPrivateKeyArgs {
   size?: pulumi.Input<number> | undefined;
 }
 
-export interface IssuerSubjectArgs {
-  /** Organizations (O) of the certificate's subject. */
-  organizations?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** Countries (C) of the certificate's subject, two letters each. */
-  countries?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** Organizational units (OU) of the certificate's subject. */
-  organizationalUnits?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** Localities (L) of the certificate's subject. */
-  localities?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** States or provinces (ST) of the certificate's subject. */
-  provinces?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** Street addresses of the certificate's subject. */
-  streetAddresses?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** Postal codes of the certificate's subject. */
-  postalCodes?: pulumi.Input<pulumi.Input<string | number>[]> | undefined;
-  /** serialNumber of the subject (not of the certificate). */
-  serialNumber?: pulumi.Input<string | number> | undefined;
-}
+export interface IssuerSubjectArgs extends CertificateSubjectArgs {}
 
 export interface ExtraEnvArgs {
   /** Name of the variable. etcd's own variables (ETCD_*) are rejected. */
@@ -501,7 +476,7 @@ export interface RemoteArgs {
   serviceAccountName?: pulumi.Input<string> | undefined;
 }
 
-export interface S3Args {
+export interface S3Args extends Pick<RemoteArgs, "ca" | "serviceAccountName"> {
   /** Name of the bucket, which must exist. */
   bucket: pulumi.Input<string>;
   /** Path in the bucket. Clusters may share it: each deletes only its own snapshots. Default: `<namespace>/<name>`. */
@@ -510,14 +485,10 @@ export interface S3Args {
   endpoint?: pulumi.Input<string> | undefined;
   /** S3 provider, by [rclone's name](https://rclone.org/s3/#s3-provider), such as `GCS`, `Minio` or `Alibaba`. Some services reject requests unless this is set. Default: `AWS`, or `Other` with `endpoint`. */
   provider?: pulumi.Input<string> | undefined;
-  /** Private CA that signed the storage server's certificate. Default: the public CAs in the image. */
-  ca?: StorageCaArgs | undefined;
   /** Region of the bucket. Default: us-east-1. */
   region?: pulumi.Input<string> | undefined;
   /** Name of a Secret in the cluster's namespace with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. It may also hold rclone options, such as `RCLONE_S3_SERVER_SIDE_ENCRYPTION`. Default: none; the pods use the identity of `serviceAccountName` or of their node. */
   secretName?: pulumi.Input<string> | undefined;
-  /** ServiceAccount of the pods that connect to this storage, for identities such as IAM roles for service accounts. Default: the namespace's default. */
-  serviceAccountName?: pulumi.Input<string> | undefined;
 }
 
 export interface StorageCaArgs {
@@ -647,11 +618,7 @@ export interface JobsResourcesArgs {
   limits?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }
 
-export interface PodArgs {
-  /** Additional labels for the pods. */
-  labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** Additional annotations for the pods. */
-  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
+export interface PodArgs extends Pick<JobsArgs, "labels" | "annotations" | "priorityClassName"> {
   /** Node selector for the members. */
   nodeSelector?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Affinity of the pods. Default: a separate node for each member if possible. `podAntiAffinity` replaces that default. */
@@ -660,8 +627,6 @@ export interface PodArgs {
   topologySpreadConstraints?: pulumi.Input<pulumi.Input<core.v1.TopologySpreadConstraint>[]> | undefined;
   /** Tolerations for the members. */
   tolerations?: pulumi.Input<pulumi.Input<core.v1.Toleration>[]> | undefined;
-  /** Name of the PriorityClass. */
-  priorityClassName?: pulumi.Input<string> | undefined;
   /** Secrets for pulling the images. */
   imagePullSecrets?: ImagePullSecretArgs[] | undefined;
   /** Name of the ServiceAccount. Default: `default`. */

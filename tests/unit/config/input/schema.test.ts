@@ -1,13 +1,14 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { jsonSchema } from "../../../../config";
-import { clusterArgsTypes, hostArgsTypes } from "../../../../config/generate/args";
+import { clusterArgsTypes, hostArgsTypes, issuerArgsTypes } from "../../../../config/generate/args";
 import { keysTable } from "../../../../config/generate/keys";
 import { type SchemaNode, schemaOf, schemas } from "../../../../config/input";
 
 test.each([
   ["components/arguments/args.ts", clusterArgsTypes],
   ["components/arguments/hosts-args.ts", hostArgsTypes],
+  ["components/arguments/issuer-args.ts", issuerArgsTypes],
   ["docs/reference/keys.md", keysTable],
 ])("%s matches the schema (`make schema` writes it)", (file, text) => {
   expect(readFileSync(join(__dirname, "../../../..", file), "utf8")).toBe(text());

@@ -51,7 +51,7 @@ export {
   MAX_REPLICAS,
 } from "./input";
 export { issuesNothingNew } from "./issued-for";
-export { JWT_KEY, type JwtSpec, SIGN_METHODS } from "./jwt";
+export { JWT_KEY, type JwtSpec } from "./jwt";
 export { kubernetesFindings } from "./kubernetes";
 export { jsonSize, LIMITS, sizeText } from "./limits";
 export * from "./names";

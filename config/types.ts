@@ -31,8 +31,8 @@ export interface EtcdSpec {
   imagePullPolicy: "IfNotPresent" | "Always" | "Never";
   workload: WorkloadSpec;
   storage: StorageSpec;
-  /** Labels and annotations for the members' PVCs. Absent: none. */
-  claims?: ClaimsSpec;
+  /** For the members' PVCs. Not part of `storage`, which Kubernetes makes immutable when the workload is created. */
+  claims?: AddedMetadata;
   /** Added to every object. */
   commonMetadata?: AddedMetadata;
   /**
@@ -137,12 +137,6 @@ export interface StorageSpec {
   size: string;
   /** Absent: the default StorageClass of the Kubernetes cluster. `""`: no class. */
   className?: string;
-}
-
-/** PVC metadata. Not part of `StorageSpec`, which Kubernetes makes immutable when the workload is created. */
-export interface ClaimsSpec {
-  labels?: Record<string, string>;
-  annotations?: Record<string, string>;
 }
 
 export interface ResourcesSpec {

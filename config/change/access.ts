@@ -1,4 +1,4 @@
-import { qualifiedUsers } from "../qualified-users";
+import { configuredUsers } from "../rules";
 import { applicationOf, certificateOf, certificateSource, ownCertificates } from "../source";
 import { keyName } from "../terms";
 import type { EtcdSpec, TlsSpec } from "../types";
@@ -118,8 +118,7 @@ function peersOf(tls: TlsSpec): string {
 function withoutUser(spec: EtcdSpec): string[] {
   const { auth, tls } = spec;
   if (!auth?.enabled || !auth.users) return [];
-  const users = ["", "root", ...auth.users.map(({ name }) => name)];
-  users.push(...qualifiedUsers(spec).flatMap(({ name, short }) => (users.includes(short) ? [name] : [])));
+  const users = ["", ...configuredUsers(spec)];
   return (tls?.clients ?? [])
     .filter(({ commonName }) => !users.includes(commonName))
     .map(

@@ -1,4 +1,4 @@
-export { type Access, accessAfter } from "./access";
+export { accessAfter } from "./access";
 export { certificateLines, lostServerNames } from "./certificate-lines";
 export { classify, restartingKeys } from "./classify";
 export { diffSpecs } from "./diff";

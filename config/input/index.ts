@@ -1,6 +1,6 @@
 import type * as all from "./schemas";
 
-export type { CertificateInput, IssuerRefInput } from "./certificate";
+export type { IssuerRefInput } from "./certificate";
 export { CIPHER_SUITES, HTTP2_SUITES } from "./cipher-suites";
 export type { ClusterConfig } from "./cluster";
 export * from "./constants";

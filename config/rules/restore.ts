@@ -6,14 +6,8 @@ import { promotionFloor, promotionRisk } from "../versions";
 
 /** The rules for `rollout.replace`, `rollout.recover` and `backup.restore`. */
 export function* requestProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
-  const meant = "Write the name of the member whose data is lost";
-  yield* memberProblems(spec, "rollout.replace", spec.rollout.replace, meant);
-  yield* restoreProblems(spec);
-}
-
-/** Settings that conflict with restoring from a snapshot or from a surviving member. */
-function* restoreProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   const { backup, rollout, replicas, version } = spec;
+  yield* memberProblems(spec, "rollout.replace", rollout.replace, "Write the name of the member whose data is lost");
   const snapshot = backup?.restore?.snapshot;
   const { recover } = rollout;
   if (recover !== undefined) {

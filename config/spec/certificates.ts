@@ -1,3 +1,4 @@
+import { mergedMetadata } from "../common-metadata";
 import { canonicalIp, hoursOf } from "../formats";
 import {
   type CaInput,
@@ -18,16 +19,7 @@ import {
 } from "../names";
 import { readCas } from "../pem";
 import { ALIASES, applicationAlias, applicationOf, certificateSource, roleOf } from "../source";
-import type {
-  AddedMetadata,
-  Alias,
-  ApplicationSpec,
-  CaSpec,
-  CertificateSpec,
-  LeafAlias,
-  LeafSpec,
-  TlsSpec,
-} from "../types";
+import type { Alias, ApplicationSpec, CaSpec, CertificateSpec, LeafAlias, LeafSpec, TlsSpec } from "../types";
 import { keySpec, subjectSpec } from "./fields";
 import { issuerRefOf, issuerSettings, ownIssuerName } from "./issuer";
 import { NO_SANS, type RequiredSans } from "./sans";
@@ -64,7 +56,7 @@ export function tlsSpec(given: TlsInput, cluster: Identity, sans: (alias: Alias)
     certificates: input.secrets ? copies(input, cluster) : certificates(input, cluster, sans),
     clients: clients.length > 0 ? clients : undefined,
     applications: applicationSpecs(input),
-    trustBundle: addedMetadata(input.trustBundle),
+    trustBundle: mergedMetadata(input.trustBundle),
     qualifiedNamesOnly: input.qualifiedNamesOnly || undefined,
     pauseCAChange: input.pauseCAChange || undefined,
     rotate: input.rotate,
@@ -93,17 +85,12 @@ function applicationSpecs({ clients = [] }: TlsInput): ApplicationSpec[] | undef
     alias: applicationAlias(name),
     ...(restart.length > 0 && { restart: unique(restart.map((ref) => canonicalWorkload(ref)!)) }),
     ...(reloads && { reloads }),
-    ...addedMetadata(entry),
+    ...mergedMetadata(entry),
   }));
   const declared = all.filter(
     ({ restart, reloads, labels, annotations }) => restart || reloads || labels || annotations,
   );
   return declared.length > 0 ? declared : undefined;
-}
-
-function addedMetadata({ labels = {}, annotations = {} }: AddedMetadata = {}): AddedMetadata | undefined {
-  const given = Object.entries({ labels, annotations }).filter(([, map]) => Object.keys(map).length > 0);
-  return given.length > 0 ? Object.fromEntries(given) : undefined;
 }
 
 /** Who may connect to the client and peer ports. */

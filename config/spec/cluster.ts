@@ -13,7 +13,6 @@ import {
   warnings,
 } from "../rules";
 import type {
-  ClaimsSpec,
   DefaultedKey,
   EtcdSpec,
   JobsSpec,
@@ -82,7 +81,7 @@ function clusterSpec(config: ClusterConfig, defaulted: DefaultedKey[]): EtcdSpec
       podPlacementPolicy: workload.kind === "PetSet" ? (workload.podPlacementPolicy ?? "default") : undefined,
     },
     storage: { size: storage.size, className: storage.class },
-    claims: whatIsSet<ClaimsSpec>({ labels: storage.labels, annotations: storage.annotations }, {}),
+    claims: mergedMetadata(storage),
     commonMetadata: mergedMetadata(config.commonMetadata),
     resources: {
       // Without any request, the kernel kills a member first when its node runs out of memory.

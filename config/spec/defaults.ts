@@ -3,6 +3,7 @@ import type { ClusterConfig, HostsConfig, TlsInput } from "../input";
 import { canAdmitOnlyMembers, sharesServerCertificate } from "../rules";
 import type { DefaultedKey, EtcdSpec } from "../types";
 import { plainJson } from "./finish";
+import { unlessEmpty } from "./settings";
 
 /*
  * Defaults that depend on other keys. They are filled in as if the user had written them. One that a rule would refuse
@@ -73,8 +74,7 @@ export function defaultQuota({ defaulted, settings }: EtcdSpec): string | undefi
 /** The spec with another default for the quota. Undefined is etcd's own. */
 export function withDefaultQuota(spec: EtcdSpec, quota: string | undefined): EtcdSpec {
   if (!spec.defaulted?.includes("quota")) return spec;
-  const settings = plainJson({ ...spec.settings, quota });
-  return plainJson({ ...spec, settings: Object.keys(settings).length > 0 ? settings : undefined });
+  return plainJson({ ...spec, settings: unlessEmpty({ ...spec.settings, quota }) });
 }
 
 /** The spec for a cluster that runs with `running`, and keeps its quota unless the config had set that. */

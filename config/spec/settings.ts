@@ -13,7 +13,7 @@ export function settingsSpec(settings: ClusterConfig["settings"]): SettingsSpec 
   });
 }
 
-function unlessEmpty<T extends object>(section: T): T | undefined {
+export function unlessEmpty<T extends object>(section: T): T | undefined {
   const set = plainJson(section);
   return Object.keys(set).length > 0 ? set : undefined;
 }

@@ -52,6 +52,7 @@ export interface ObjectMeta {
   labels?: Record<string, string>;
   annotations?: Record<string, string>;
   finalizers?: string[];
+  ownerReferences?: { apiVersion: string; kind: string; name: string; uid: string; controller?: boolean }[];
   /** This field and those below are set by the API server. */
   uid?: string;
   resourceVersion?: string;

@@ -1,8 +1,16 @@
-import { ConfigError, type ConfigProblem, codedProblem, type EtcdSpec, joinPath, parseHosts } from "../../config";
+import { ConfigError, type ConfigProblem, type EtcdSpec, joinPath, parseHosts } from "../../config";
 import type { AdoptionProblem, ArgumentEdit, FoundHost, Member } from "../ports";
 import * as addresses from "./addresses";
 import { edited } from "./arguments-block";
-import { argumentAt, type Candidate, type Comparison, type Difference, type Program, placeOf } from "./difference";
+import {
+  argumentAt,
+  type Candidate,
+  type Comparison,
+  type Difference,
+  mismatch,
+  type Program,
+  placeOf,
+} from "./difference";
 import { flags, impossibleMix, variables } from "./flags";
 import * as installation from "./installation";
 import { strangers } from "./strangers";
@@ -207,7 +215,7 @@ function merged(all: Found[], word: (found: Found) => Wording): AdoptionProblem[
     const isCommon = same.length > 1 && same.length === member.spec.replicas;
     if (isCommon && line !== same[0]) return [];
     const who = isCommon ? "every member" : placeOf(member).name;
-    const problem = codedProblem("ETCD_HOST_MISMATCH", difference.path, difference.value, `${who} ${rule}`, fix);
+    const problem = mismatch(difference.path, difference.value, `${who} ${rule}`, fix);
     return [{ ...problem, ...(edits && { edits }) }];
   });
 }

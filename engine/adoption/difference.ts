@@ -1,4 +1,4 @@
-import type { EtcdSpec, HostSpec } from "../../config";
+import { type CodedProblem, codedProblem, type EtcdSpec, type HostSpec } from "../../config";
 import { finalStage, hostFlags } from "../../manifests";
 import type { ArgumentEdit, InstalledEtcd } from "../ports";
 
@@ -74,4 +74,9 @@ export function argumentAt(program: Program | undefined, path: (string | number)
 export function setting(path: ArgumentEdit[0], value: unknown, presentOn?: Keep["presentOn"]): Keep {
   const fix = `Set it to ${JSON.stringify(value)}`;
   return { fix, edits: [[path, value, "instead"]], ...(presentOn && { presentOn }) };
+}
+
+/** A problem with what the hosts have. */
+export function mismatch(path: string, value: unknown, rule: string, fix: string): CodedProblem {
+  return codedProblem("ETCD_HOST_MISMATCH", path, value, rule, fix);
 }

@@ -1,6 +1,7 @@
 export { argumentsBlock, Code } from "./arguments-block";
 export { type Adoption, compare } from "./compare";
 export { withConfigFile } from "./config-file";
+export { mismatch } from "./difference";
 export { adoptionNotes } from "./notes";
 export { flagsOfProcess } from "./process-flags";
 export { caFiles, clientAuthOf, type LeafPaths, leafOfRunning, stageOfRunning, tlsOfRunning } from "./running-tls";

@@ -1,5 +1,6 @@
-import { codedProblem, type EtcdSpec, type HostsSpec } from "../../config";
+import type { EtcdSpec, HostsSpec } from "../../config";
 import type { AdoptionProblem, FoundHost } from "../ports";
+import { mismatch } from "./difference";
 
 const CONTAINERS =
   "etcd in a container cannot be adopted: create a new cluster, and restore a snapshot into it (docs/hosts-adoption.md)";
@@ -31,8 +32,4 @@ function problemOf({ service }: HostsSpec, name: string, { other, services = [] 
   const rename = `\`systemctl cat ${old} >/etc/systemd/system/${service}.service && systemctl daemon-reload && systemctl disable --now ${old} && systemctl start ${service} && systemctl enable ${service}\``;
   const fix = `No block can fix this. If all hosts have the same unit, set service to it. Otherwise rename the unit, on one host at a time: ${rename}. If the unit has specifiers such as %i, write their values into it first`;
   return mismatch("service", service, `${rule}, but as ${services.join(" and ")}`, fix);
-}
-
-function mismatch(path: string, value: unknown, rule: string, fix: string): AdoptionProblem {
-  return codedProblem("ETCD_HOST_MISMATCH", path, value, rule, fix);
 }

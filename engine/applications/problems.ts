@@ -6,6 +6,7 @@ import {
   keyName,
   leafPath,
   leafSecretName,
+  type RuleAndFix,
   suggestion,
   trustBundleName,
 } from "../../config";
@@ -51,11 +52,7 @@ export async function findApplicationProblems(
   });
 }
 
-interface Found {
-  rule: string;
-  fix: string;
-  cutsOff?: boolean;
-}
+type Found = RuleAndFix & { cutsOff?: boolean };
 
 /** The same program may create the workload later. But if an unlisted one uses the Secret, the name is probably wrong. */
 function absent({ ref, alias }: Declared, spec: EtcdSpec, pods: KubeObject[]): Found {

@@ -57,17 +57,11 @@ export function readsKey(
 
 /** The pod's workload, such as `deployment/storefront`, or else `pod/<name>`. Needs no permission to read the owners. */
 export function workloadOf({ metadata }: KubeObject): string {
-  const { ownerReferences = [] } = metadata as { ownerReferences?: Owner[] };
+  const { ownerReferences = [] } = metadata;
   const { kind, name } = ownerReferences.find(({ controller }) => controller) ?? { kind: "Pod", name: metadata.name };
   const hash = `-${metadata.labels?.["pod-template-hash"]}`;
   if (kind === "ReplicaSet" && name.endsWith(hash)) return `deployment/${name.slice(0, -hash.length)}`;
   return `${kind.toLowerCase()}/${name}`;
-}
-
-interface Owner {
-  kind: string;
-  name: string;
-  controller?: boolean;
 }
 
 export function isFinished({ status }: KubeObject): boolean {

@@ -36,7 +36,6 @@ export interface Application extends Declared {
 }
 
 export interface Workload extends KubeObject {
-  metadata: KubeObject["metadata"] & { uid?: string; generation?: number };
   spec: {
     replicas?: number;
     paused?: boolean;
@@ -123,11 +122,11 @@ export function needsCaFile({ getsCaFile, readsBundle }: Application): boolean {
 }
 
 export function createdAt({ metadata }: KubeObject): number {
-  return Date.parse((metadata as { creationTimestamp?: string }).creationTimestamp ?? "");
+  return Date.parse(metadata.creationTimestamp ?? "");
 }
 
 export function applicationPod(pod: KubeObject): ApplicationPod {
-  const { name, uid = "", annotations = {} } = pod.metadata as Workload["metadata"];
+  const { name, uid = "", annotations = {} } = pod.metadata;
   const status = (pod.status ?? {}) as Partial<core.v1.PodStatus>;
   const states = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])].map(
     ({ state }) => state,

@@ -43,18 +43,16 @@ export async function connectionProblems(tls: TlsPort | undefined, change: Trust
   const bytes = adds && oversizedCaNames(mixed);
   if (bytes) return [tooManyCas(casPath, mixed, bytes)];
   if (!tls) return [];
-  const tryWith = (caBundle: string, tried: ComingLeaves, which: string): Promise<CodedProblem[]> =>
-    handshakeProblems(tls, caBundle, tried, which);
-  const atEnd = await tryWith(union(finalCas), leaves, "");
+  const atEnd = await handshakeProblems(tls, union(finalCas), leaves, "");
   if (atEnd.length > 0 || !live || (!adds && mixed === union(finalCas))) return atEnd;
 
   const material = await live.server();
   const current = material && { server: { path: leaves.server?.path ?? casPath, material } };
-  const works = current && (await tryWith(live.bundle, current, "")).length === 0;
+  const works = current && (await handshakeProblems(tls, live.bundle, current, "")).length === 0;
   const both = " while the old and the new CAs are trusted";
   return [
-    ...(works || adds ? await tryWith(mixed, leaves, both) : []),
-    ...(works && adds ? await tryWith(mixed, current, ` that members serve now${both}`) : []),
+    ...(works || adds ? await handshakeProblems(tls, mixed, leaves, both) : []),
+    ...(works && adds ? await handshakeProblems(tls, mixed, current, ` that members serve now${both}`) : []),
   ];
 }
 

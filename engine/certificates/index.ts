@@ -48,6 +48,7 @@ export {
   namesAdvice,
   notIssued,
   notReady,
+  readCertificate,
   refusedRequests,
   throwIfFailed,
 } from "./status";

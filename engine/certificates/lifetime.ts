@@ -30,12 +30,9 @@ export async function lifetimeFault(
   const issued = requests.find(({ status }) =>
     status?.conditions?.some(({ type, status: value }) => type === "Ready" && value === "True"),
   );
-  if (!issued || requestedSeconds(issued.spec) === wanted) return undefined;
+  const { duration } = (issued?.spec ?? {}) as { duration?: string };
+  if (!issued || secondsOrDefault(duration) === wanted) return undefined;
   return `it was issued for ${Math.round(lifetime / 3600)} h`;
-}
-
-function requestedSeconds(request: unknown): number {
-  return secondsOrDefault((request as { duration?: string } | undefined)?.duration);
 }
 
 function secondsOrDefault(text: string | undefined): number {

@@ -7,12 +7,7 @@ import { madeFor } from "./release";
 
 const MANAGER = "pulumi-etcd-owners";
 
-interface OwnerReference {
-  apiVersion: string;
-  kind: string;
-  name: string;
-  uid: string;
-}
+type Owners = NonNullable<KubeObject["metadata"]["ownerReferences"]>;
 
 /**
  * With `--enable-certificate-owner-ref`, Kubernetes deletes a Secret together with its Certificate, whoever still needs
@@ -26,9 +21,9 @@ export async function ownIssuedSecrets(cluster: KubeCluster): Promise<void> {
     const secrets = (await clusterSecrets(cluster)).filter((each) => goesWithCertificate(cluster, each));
     const ownerReferences = secrets.length > 0 ? await clusterOwners(cluster) : [];
     for (const secret of secrets) {
-      if (ownerReferences.every(({ uid }) => ownersOf(secret).some((each) => each.uid === uid))) continue;
+      const { name, uid, ownerReferences: owners = [] } = secret.metadata;
+      if (ownerReferences.every((wanted) => owners.some((each) => each.uid === wanted.uid))) continue;
       // The uid keeps the patch from recreating a Secret that was just deleted.
-      const { name, uid } = secret.metadata;
       const metadata = { name, namespace: spec.namespace, ...(uid && { uid }), ownerReferences };
       await ports.kube.apply({ apiVersion: "v1", kind: "Secret", metadata }, { fieldManager: MANAGER });
     }
@@ -39,23 +34,19 @@ export async function ownIssuedSecrets(cluster: KubeCluster): Promise<void> {
 
 /** A shared issuer may have the cluster's labels, but its key is not the cluster's. */
 function goesWithCertificate({ spec }: KubeCluster, secret: KubeObject): boolean {
-  const { name, labels = {} } = secret.metadata;
+  const { name, labels = {}, ownerReferences = [] } = secret.metadata;
   const issuer = ownIssuerOf(spec);
   const isOurs = labels[COMPONENT] === "issuer" ? issuer !== undefined && name === issuerName(issuer) : true;
-  return isOurs && ownersOf(secret).some((each) => each.kind === "Certificate" && each.name === madeFor(secret));
+  return isOurs && ownerReferences.some((each) => each.kind === "Certificate" && each.name === madeFor(secret));
 }
 
 /** Two objects, because an update recreates either one if somebody deletes it. */
-async function clusterOwners(cluster: KubeCluster): Promise<OwnerReference[]> {
+async function clusterOwners(cluster: KubeCluster): Promise<Owners> {
   const [workload, bundle] = await Promise.all([
     cluster.workload(),
     cluster.get("v1", "ConfigMap", trustBundleName(cluster.spec)),
   ]);
-  const referenceTo = ({ apiVersion, kind, metadata }: KubeObject, uid = metadata.uid): OwnerReference[] =>
+  const referenceTo = ({ apiVersion, kind, metadata }: KubeObject, uid = metadata.uid): Owners =>
     uid && !metadata.deletionTimestamp ? [{ apiVersion, kind, name: metadata.name, uid }] : [];
   return [...(workload ? referenceTo(workload.object, workload.uid) : []), ...(bundle ? referenceTo(bundle) : [])];
-}
-
-function ownersOf({ metadata }: KubeObject): OwnerReference[] {
-  return (metadata as { ownerReferences?: OwnerReference[] }).ownerReferences ?? [];
 }

@@ -125,11 +125,6 @@ export async function earlierSecrets(cluster: KubeCluster): Promise<EarlierSecre
 
 /** The Secrets with the cluster's labels. */
 export function clusterSecrets({ ports, spec }: KubeCluster): Promise<KubeObject[]> {
-  return ports.kube.list("v1", "Secret", spec.namespace, selectorOf(clusterLabels(spec)));
-}
-
-function selectorOf(wanted: Record<string, string>): string {
-  return Object.entries(wanted)
-    .map(([label, value]) => `${label}=${value}`)
-    .join(",");
+  const labels = Object.entries(clusterLabels(spec)).map(([label, value]) => `${label}=${value}`);
+  return ports.kube.list("v1", "Secret", spec.namespace, labels.join(","));
 }

@@ -1,4 +1,4 @@
-import { type EtcdSpec, keyName, type LeafSpec, leafPath, namespaceDomain } from "../../config";
+import { certificateName, type EtcdSpec, keyName, type LeafSpec, leafPath, namespaceDomain } from "../../config";
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import { FatalError, type KubeCluster } from "../cluster";
 import { type KubePorts, type LiveIssuer, tolerate } from "../ports";
@@ -25,6 +25,14 @@ export interface CertificateObject extends KubeObject {
     lastFailureTime?: string;
     failedIssuanceAttempts?: number;
   };
+}
+
+/** The live Certificate of one of the cluster's certificates. */
+export function readCertificate(
+  cluster: KubeCluster,
+  { alias }: Pick<LeafSpec, "alias">,
+): Promise<CertificateObject | undefined> {
+  return cluster.get(CERT_MANAGER, "Certificate", certificateName(cluster.spec, alias));
 }
 
 function condition({ status }: CertificateObject, type: string): CertificateCondition | undefined {
@@ -92,11 +100,7 @@ export function namesAdvice(spec: EtcdSpec): string {
 /** The failure message on one line, without the preamble from cert-manager's issuing controller. */
 function refusalOf({ message, reason = "" }: CertificateCondition): string {
   const words = (message ?? reason).replace("The certificate request has failed to complete and will be retried: ", "");
-  return `could not be issued: ${oneLine(words)}`;
-}
-
-function oneLine(words: string): string {
-  return words.replace(/\s+/g, " ").trim();
+  return `could not be issued: ${words.replace(/\s+/g, " ").trim()}`;
 }
 
 /** The requests of a Certificate that were denied or have failed. */
@@ -109,15 +113,15 @@ export async function refusedRequests({ ports, spec }: KubeCluster, name: string
 }
 
 /** Why a Certificate is not issued for its newest generation; `undefined` if it is. */
-export function notIssued({ status, metadata }: CertificateObject): string | undefined {
-  const conditions = status?.conditions ?? [];
-  const { generation = 0 } = metadata;
-  const issuing = conditions.find((condition) => condition.type === "Issuing");
+export function notIssued(object: CertificateObject): string | undefined {
+  const { status } = object;
+  const { generation = 0 } = object.metadata;
+  const issuing = condition(object, "Issuing");
   if (issuing?.status === "True") return `being issued (${issuing.message ?? issuing.reason})`;
   if (issuing?.status === "False") {
     return `${refusalOf(issuing)}${nextRetry(status?.lastFailureTime, status?.failedIssuanceAttempts)}`;
   }
-  const ready = conditions.find((condition) => condition.type === "Ready");
+  const ready = condition(object, "Ready");
   if (!ready) return "cert-manager has not processed it yet (is it running?)";
   if ((ready.observedGeneration ?? 0) < generation) return "cert-manager has not seen its newest version yet";
   return ready.status === "True" ? undefined : (ready.message ?? ready.reason ?? "not Ready");

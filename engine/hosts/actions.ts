@@ -104,7 +104,7 @@ export const install: Action<HostsWork, OperationKind | undefined> = {
       ports: { hosts },
     } = cluster;
     const { facts, start, isKnown } = presence;
-    if (start === "continue") await closeHosts(hosts, spec, hostsToClose(spec, facts, isKnown));
+    if (start === "continue") await closeHosts(cluster, facts, isKnown);
     const writeTls = () => writeFirstTls(cluster, request);
     const tls = start === "continue" ? spec.tls : await withStoredList(running);
     await installMembers(cluster, hosts, presence, { owner: request.owner, running: previous ?? spec, tls, writeTls });
@@ -155,7 +155,7 @@ export const close: Action<HostsWork> = {
       await awaitMembers(new Cluster(cluster.ports, spec));
       facts = await survey();
     }
-    await closeHosts(hosts, spec, hostsToClose(spec, facts, true));
+    await closeHosts(cluster, facts, true);
     // The drop-in does this too, but only with systemd 231 or later.
     const pods = facts.some(({ hasPrevious }) => hasPrevious) ? await cluster.pods() : [];
     const served = pods.filter(({ ready, hasPrevious }) => ready && hasPrevious);

@@ -1,5 +1,5 @@
 import { canonicalIp, codedProblem, type EtcdSpec, hostSans, keyName } from "../../config";
-import { Code } from "../adoption";
+import { Code, mismatch } from "../adoption";
 import { type HostsCluster, readBundle } from "../cluster";
 import type { AdoptionProblem, ArgumentEdit, LivePod } from "../ports";
 import { certificatesOf, coversName, endOf, firstEndingCa, requestedNamesAndKey } from "../x509";
@@ -83,13 +83,7 @@ function noSource({ expired }: Present, fault: AdoptionProblem | undefined, name
             [own, [["tls", "pauseCAChange"], true]],
           ];
   const removed: ArgumentEdit[] = fault ? [[["certificates"], undefined]] : [];
-  const problem = codedProblem(
-    "ETCD_HOST_MISMATCH",
-    "tls",
-    undefined,
-    `the members need certificates, and ${why}`,
-    fix,
-  );
+  const problem = mismatch("tls", undefined, `the members need certificates, and ${why}`, fix);
   return { ...problem, edits: [[["tls"], {}, "unless set"], ...edits, ...removed, ...names] };
 }
 
@@ -134,7 +128,5 @@ function nameProblems(lost: string[]): AdoptionProblem[] {
   if (lost.length === 0) return [];
   const rule = `lacks ${lost.join(", ")}, which the members' certificates have, and clients may connect to`;
   const fix = "Add these names. A later update can remove them";
-  return [
-    { ...codedProblem("ETCD_HOST_MISMATCH", "tls.certificates[server]", undefined, rule, fix), edits: nameEdits(lost) },
-  ];
+  return [{ ...mismatch("tls.certificates[server]", undefined, rule, fix), edits: nameEdits(lost) }];
 }

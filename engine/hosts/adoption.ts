@@ -9,7 +9,7 @@ import {
   upgradesToSupported,
 } from "../../config";
 import { FOREIGN_TEMPLATE } from "../../manifests";
-import { type Adoption, adoptionNotes, argumentsBlock, compare, serviceProblems } from "../adoption";
+import { type Adoption, adoptionNotes, argumentsBlock, compare, mismatch, serviceProblems } from "../adoption";
 import { Cluster, type HostsCluster, lastingProblem, type Observation, observe, refuse } from "../cluster";
 import { NO_SPACE } from "../members";
 import { type AdoptionProblem, ANY_FAILURE, type HostsPorts, type Member, tolerate } from "../ports";
@@ -148,15 +148,7 @@ function versionProblems(spec: EtcdSpec, versions: LiveVersions): CodedProblem[]
   const other = versions.members.find(({ server }) => minorOf(server) !== minorOf(spec.version));
   if (tooOld.length > 0 || !other) return tooOld;
   const rule = `${other.name} runs etcd ${other.server}, and members must be adopted at their current version`;
-  return [
-    codedProblem(
-      "ETCD_HOST_MISMATCH",
-      "version",
-      spec.version,
-      rule,
-      `Set version to ${other.server}, and change it in a later update`,
-    ),
-  ];
+  return [mismatch("version", spec.version, rule, `Set version to ${other.server}, and change it in a later update`)];
 }
 
 function tooOldProblems({ version, hosts }: EtcdSpec, members: { name: string; server: string }[]): CodedProblem[] {
@@ -165,7 +157,7 @@ function tooOldProblems({ version, hosts }: EtcdSpec, members: { name: string; s
   const way = upgradesToSupported(old.server);
   const rule = `${old.name} runs etcd ${old.server}, and pulumi-etcd needs ${OLDEST_VERSION} or later`;
   const fix = `Upgrade it by hand to ${way.join(", then to ")}: take a snapshot, and on one host at a time replace the binary and run \`systemctl restart ${hosts!.service}\`. Then set version to ${way.at(-1)}. See docs/hosts-adoption.md (An etcd that is too old)`;
-  return [codedProblem("ETCD_HOST_MISMATCH", "version", version, rule, fix)];
+  return [mismatch("version", version, rule, fix)];
 }
 
 /** The cluster must consist of exactly the members on the hosts. `running`: the IDs of those that answer, by name. */
@@ -173,17 +165,13 @@ function memberProblems(members: Member[], running: Map<string, string | undefin
   const outside = members.filter(({ id, name }) => !running.has(name) && ![...running.values()].includes(id));
   const alone = [...running].filter(([, id]) => id !== undefined && !members.some((member) => member.id === id));
   return [
-    ...outside.map(({ id, name, peerUrls }) => ({
-      code: "ETCD_HOST_MISMATCH" as const,
-      path: "etcd:hosts",
-      rule: `the cluster also has the member ${name || id} (${peerUrls.join(", ")}), which runs on none of these hosts`,
-      fix: "Add its host, or remove the member with `etcdctl member remove ID`",
-    })),
-    ...alone.map(([name]) => ({
-      code: "ETCD_HOST_MISMATCH" as const,
-      path: `etcd:hosts[${name}]`,
-      rule: "its etcd belongs to a different cluster than the other hosts",
-      fix: "Leave the host out",
-    })),
+    ...outside.map(({ id, name, peerUrls }) => {
+      const rule = `the cluster also has the member ${name || id} (${peerUrls.join(", ")}), which runs on none of these hosts`;
+      return mismatch("hosts", undefined, rule, "Add its host, or remove the member with `etcdctl member remove ID`");
+    }),
+    ...alone.map(([name]) => {
+      const rule = "its etcd belongs to a different cluster than the other hosts";
+      return mismatch(`hosts[${name}]`, undefined, rule, "Leave the host out");
+    }),
   ];
 }

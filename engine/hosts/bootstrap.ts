@@ -1,6 +1,7 @@
 import type { EtcdSpec } from "../../config";
 import { bootstrapIn, bootstrapText, closedBootstrap, closedMembers } from "../../manifests";
-import type { HostFacts, HostsPort } from "../ports";
+import type { HostsCluster } from "../cluster";
+import type { HostFacts } from "../ports";
 
 /**
  * Whether an update has closed the bootstrap settings, possibly for a different host list. The text must match exactly,
@@ -34,6 +35,6 @@ export function hostsToClose(spec: EtcdSpec, facts: HostFacts[], isKnown: boolea
   return facts.filter((host) => host.bootstrap !== closed && !isJoining(host)).map(({ name }) => name);
 }
 
-export function closeHosts(hosts: HostsPort, spec: EtcdSpec, names: string[]): Promise<void> {
-  return hosts.writeBootstrap(names, closedBootstrap(spec));
+export function closeHosts({ ports, spec }: HostsCluster, facts: HostFacts[], isKnown: boolean): Promise<void> {
+  return ports.hosts.writeBootstrap(hostsToClose(spec, facts, isKnown), closedBootstrap(spec));
 }

@@ -1,5 +1,6 @@
-import { type CodedProblem, codedProblem, type EtcdSpec, type HostsSpec, inUrl, PEER_PORT } from "../../config";
+import { type CodedProblem, type EtcdSpec, type HostsSpec, inUrl, PEER_PORT } from "../../config";
 import { bootstrapIn, closedMembers, removalCommand } from "../../manifests";
+import { mismatch } from "../adoption";
 import { type Cluster, refuse } from "../cluster";
 import { hasWritten } from "../data";
 import { type HostFacts, tolerate } from "../ports";
@@ -41,7 +42,7 @@ export async function mustStartOver(cluster: Cluster, facts: HostFacts[], restor
   const problems = found.map(({ key, wanted, live }, index): CodedProblem => {
     const rule = `cannot be changed once the cluster is installed${why}`;
     const other = isFirst && index === 0 ? `. ${startOverAdvice(spec, facts)}` : "";
-    return codedProblem("ETCD_HOST_MISMATCH", key, wanted, rule, `Set it to what the hosts have: ${live}${other}`);
+    return mismatch(key, wanted, rule, `Set it to what the hosts have: ${live}${other}`);
   });
   refuse(problems);
   return false;

@@ -1,5 +1,6 @@
-import { type CodedProblem, codedProblem, type EtcdSpec, minorOf } from "../../config";
+import { type CodedProblem, type EtcdSpec, minorOf } from "../../config";
 import { finalStage, peerScheme } from "../../manifests";
+import { mismatch } from "../adoption";
 import type { HostFacts, KeptData } from "../ports";
 
 /** The scheme comes from the host, because a TLS change may have been interrupted. */
@@ -22,35 +23,17 @@ function* differences(spec: EtcdSpec, host: string, kept: KeptData): Iterable<Co
   const has = `${host} has the data of an earlier cluster`;
   const or = `For an empty cluster, move ${spec.hosts!.dataDir}/member away on every host`;
   if (kept.name !== spec.name)
-    yield codedProblem(
-      "ETCD_HOST_MISMATCH",
-      "name",
-      spec.name,
-      `${has}, ${kept.name}`,
-      `Set that name to start with its data. ${or}`,
-    );
+    yield mismatch("name", spec.name, `${has}, ${kept.name}`, `Set that name to start with its data. ${or}`);
   if (kept.member !== host || [...kept.hosts].sort().join() !== hostsOf(spec).join()) {
     const rule = `${has}, as ${kept.member} among ${kept.hosts.join(", ")}`;
-    yield codedProblem(
-      "ETCD_HOST_MISMATCH",
-      "hosts",
-      undefined,
-      rule,
-      `List these hosts to start with their data. ${or}`,
-    );
+    yield mismatch("hosts", undefined, rule, `List these hosts to start with their data. ${or}`);
   }
   if (minorOf(kept.version) !== minorOf(spec.version)) {
     const fix = `Set it to ${kept.version}, and change it when the cluster runs. ${or}`;
-    yield codedProblem("ETCD_HOST_MISMATCH", "version", spec.version, `${has}, written by etcd ${kept.version}`, fix);
+    yield mismatch("version", spec.version, `${has}, written by etcd ${kept.version}`, fix);
   }
   if (kept.scheme === "https" && !spec.tls) {
     const fix = `Set tls, and remove it when the cluster runs. ${or}`;
-    yield codedProblem(
-      "ETCD_HOST_MISMATCH",
-      "tls",
-      undefined,
-      `${has}, whose members know each other by https URLs`,
-      fix,
-    );
+    yield mismatch("tls", undefined, `${has}, whose members know each other by https URLs`, fix);
   }
 }

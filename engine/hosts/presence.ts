@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { type CodedProblem, codedProblem, dataSource, type EtcdSpec } from "../../config";
+import { mismatch } from "../adoption";
 import type { OwnerClaim } from "../checks";
 import { Cluster, refuse } from "../cluster";
 import type { HostFacts, HostsPorts } from "../ports";
@@ -132,7 +133,7 @@ function discardProblems({ discardData }: HostsClaim, facts: HostFacts[]): Coded
   const previous = facts.filter((host) => host.hasData && (isClosed(host) || host.kept));
   if (previous.length === 0) return [];
   const rule = `is only for a cluster that has lost all data, but there is data on ${namesOf(previous)}`;
-  return [codedProblem("ETCD_HOST_MISMATCH", "discardData", discardData, rule, "Leave it out")];
+  return [mismatch("discardData", discardData, rule, "Leave it out")];
 }
 
 /** An update writes to all hosts before it starts a member, so install scripts must have started these members. */
@@ -141,5 +142,5 @@ function unscriptedProblems(spec: EtcdSpec, facts: HostFacts[]): CodedProblem[] 
   if (bare.length === 0) return [];
   const rule = `other hosts have data of a cluster that no update has seen, but nothing is installed on ${namesOf(bare)}`;
   const fix = `Run the install scripts there, and then the update. ${startOverAdvice(spec, facts)}`;
-  return [codedProblem("ETCD_HOST_MISMATCH", "hosts", undefined, rule, fix)];
+  return [mismatch("hosts", undefined, rule, fix)];
 }

@@ -1,6 +1,7 @@
-import { type CodedProblem, codedProblem, hostChanges, keyName, withoutToken } from "../../config";
+import { type CodedProblem, hostChanges, keyName, withoutToken } from "../../config";
 import { finalStage, layoutOf, type MemberTls, PLAIN, type Stage, stageOf, TRUST_REVISION } from "../../manifests";
 import type { Action, Update } from "../action";
+import { mismatch } from "../adoption";
 import {
   type HostsCluster,
   isRegisteredAt,
@@ -16,7 +17,7 @@ import { changeLedger, dueSource, isSamePlace, type Place, unused, withUnsettled
 import { renderStage } from "../restarts";
 import { chainsTo } from "../x509";
 import type { HostsWork } from "./actions";
-import { closeHosts, hostsToClose } from "./bootstrap";
+import { closeHosts } from "./bootstrap";
 import { foldersOf, hostsThatKeep, withStoredList, writeFirstTls } from "./tls";
 import { mountProblems } from "./unit-faults";
 
@@ -45,7 +46,7 @@ export const installFiles: Action<HostsWork> = {
     const isBare = presence.start === "restore" || (stopsAll && (await hasLostTls(observation, cluster)));
     const { stage, ...tls } = await (isBare ? firstTemplate(running, work) : currentTemplate(observation, work));
     await ports.members.setTemplate(renderStage({ spec, owner: request.owner, ...tls }, stage, true));
-    await closeHosts(ports.hosts, spec, hostsToClose(spec, presence.facts, true));
+    await closeHosts(cluster, presence.facts, true);
   },
 };
 
@@ -156,7 +157,7 @@ function outdatedHosts(
   const fix = `Reinstall the machine. Or stop its service ${hosts.service}, delete ${unit}, ${state} and ${tls}, move the contents of ${hosts.dataDir} elsewhere, and run \`systemctl daemon-reload\``;
   return withData
     .filter((pod) => !current.includes(tlsOf(pod)))
-    .map(({ name }) => codedProblem("ETCD_HOST_MISMATCH", `hosts[${name}]`, undefined, rule, fix));
+    .map(({ name }) => mismatch(`hosts[${name}]`, undefined, rule, fix));
 }
 
 /** Refuses a changed address without a due replacement. The config alone does not show whether its request is still due. */
@@ -177,13 +178,7 @@ function* unaskedMoves(
     const { value } = unused({ kind: "replace", value: host.name }, [...ledger.entries, ...review.declined]);
     const rule = `is not where the cluster has this member, and no request to move it is due. ${review.warnings.join(". ")}`;
     const fix = `Set it back, or set ${keyName("rollout.replace")} to ${value}`;
-    yield codedProblem(
-      "ETCD_HOST_MISMATCH",
-      `hosts[${host.name}].address`,
-      host.address,
-      rule.replace(/\. $/, ""),
-      fix,
-    );
+    yield mismatch(`hosts[${host.name}].address`, host.address, rule.replace(/\. $/, ""), fix);
   }
 }
 
@@ -196,13 +191,5 @@ async function untrustedLeaves(update: Update, observation: Observation, work: H
   const trusted = await trustedNow(cluster, observation);
   if (Object.values(request.leaves).every((leaf) => isTrustedByAll(leaf, trusted))) return [];
   const rule = "cannot get new addresses during a CA rotation: the members would refuse the new ones";
-  return [
-    codedProblem(
-      "ETCD_HOST_MISMATCH",
-      "hosts",
-      undefined,
-      rule,
-      "Keep the current CA in this update, and rotate it in the next one",
-    ),
-  ];
+  return [mismatch("hosts", undefined, rule, "Keep the current CA in this update, and rotate it in the next one")];
 }

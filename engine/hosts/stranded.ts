@@ -20,7 +20,7 @@ import { CannotStart, FailureWatch, renderStage, rollingStep } from "../restarts
 import { isAccepted, union, withoutExpired } from "../x509";
 import { type HostsWork, UNFINISHED } from "./actions";
 import { namesOf } from "./health";
-import { writeLeaf } from "./tls";
+import { foldersOf, writeLeaf } from "./tls";
 
 /*
  * Rescues members that run under somebody else's unit and that a rolling restart cannot reach: their certificates have
@@ -138,7 +138,7 @@ async function renew({ cluster, request }: HostsWork, { expired, rolling }: Resc
   const others = spec
     .hosts!.members.map(({ name }) => name)
     .filter((name) => !expired.some((pod) => pod.name === name));
-  for (const folder of new Set(tls!.certificates.map(({ secretName }) => secretName))) {
+  for (const folder of foldersOf({ tls })) {
     const { alias } = tls!.certificates.find(({ secretName }) => secretName === folder)!;
     await writeLeaf(cluster, folder, request.leaves[certificateOf(spec.tls, alias)!.secretName]!, others);
   }

@@ -1,5 +1,6 @@
-import { type CodedProblem, codedProblem, type HostsSpec } from "../../config";
+import type { CodedProblem, HostsSpec } from "../../config";
 import { renderInstalled } from "../../manifests";
+import { mismatch } from "../adoption";
 import type { HostsCluster } from "../cluster";
 import type { HostFacts } from "../ports";
 
@@ -8,7 +9,7 @@ export async function unitProblems({ spec, ports }: HostsCluster): Promise<Coded
   const { units } = renderInstalled(spec, undefined).spec.template;
   const found = spec.hosts!.members.map(async ({ name }) =>
     (await ports.hosts.unitFaults(name, units[name])).map(({ rule, fix }) =>
-      codedProblem("ETCD_HOST_MISMATCH", `hosts[${name}]`, undefined, `its member ${rule}`, fix),
+      mismatch(`hosts[${name}]`, undefined, `its member ${rule}`, fix),
     ),
   );
   return (await Promise.all(found)).flat();
@@ -20,8 +21,7 @@ export function mountProblems({ service }: HostsSpec, facts: HostFacts[]): Coded
     mounts.slice(0, 1).map((path) => {
       const rule = `has a file system mounted at ${path}, so its member's data cannot be replaced`;
       const move = `\`systemctl stop ${service} && cp -a ${path} ${path}.copy && umount ${path} && mv -T ${path}.copy ${path} && systemctl start ${service}\``;
-      return codedProblem(
-        "ETCD_HOST_MISMATCH",
+      return mismatch(
         `hosts[${name}]`,
         undefined,
         rule,

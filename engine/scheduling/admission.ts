@@ -89,16 +89,13 @@ function dryRunProblems(spec: EtcdSpec, { answer, quotas, present, next, isPrevi
   return refusal.rule === "openshift-scc" ? {} : { problems: [refusedPodProblem(spec, refusal)] };
 }
 
-function rejectionFixes(): Partial<Record<NonNullable<ApiRejection["rule"]>, string>> {
-  return {
+export function refusedPodProblem({ namespace }: EtcdSpec, { rule, text }: ApiRejection): CodedProblem {
+  const fixes: Record<string, string> = {
     "pod-security": `Correct ${keyName("pod")}: the defaults meet the \`restricted\` standard`,
     "missing-object": `Create it again, or correct ${keyName("pod")}`,
   };
-}
-
-export function refusedPodProblem({ namespace }: EtcdSpec, { rule, text }: ApiRejection): CodedProblem {
   const fix = rule
-    ? (rejectionFixes()[rule] ?? `Set ${keyName("resources")} to fit, or have the rule of the namespace changed`)
+    ? (fixes[rule] ?? `Set ${keyName("resources")} to fit, or have the rule of the namespace changed`)
     : `Make ${keyName("pod")} comply, or have the policy changed`;
   return codedProblem(
     "ETCD_POD_REJECTED",

@@ -44,7 +44,7 @@ export interface PodFields extends PodResources {
 }
 
 export interface PodTemplate {
-  metadata?: { name?: string; generateName?: string; labels?: Record<string, string>; ownerReferences?: object[] };
+  metadata?: Partial<KubeObject["metadata"]> & { generateName?: string };
   spec: PodFields;
 }
 

@@ -4,13 +4,9 @@ import type { KubeCluster } from "../cluster";
 import { ifAllowed } from "./if-allowed";
 import type { PodFields } from "./pod";
 import { type Amounts, amount, ROUNDING, shownAmount, usage } from "./requests";
-import { meets } from "./selectors";
+import { meets, type Requirement } from "./selectors";
 
-interface Scope {
-  scopeName: string;
-  operator: string;
-  values?: string[];
-}
+type Scope = Omit<Requirement, "key"> & { scopeName: string };
 
 export interface Quota extends KubeObject {
   spec?: { scopes?: string[]; scopeSelector?: { matchExpressions?: Scope[] } };

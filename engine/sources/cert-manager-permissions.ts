@@ -4,10 +4,16 @@ import type { RbacPermission } from "../ports";
 /** Verbs that Pulumi needs to create an object by server-side apply, to change it, and to wait until it is deleted. */
 export const OBJECT = ["get", "list", "watch", "create", "patch", "delete"];
 
+const GROUP = "cert-manager.io";
+
+/** Without a namespace, they apply to the whole Kubernetes cluster. */
+export function permissionsOn(group: string, resource: string, verbs: string[], namespace?: string): RbacPermission[] {
+  return verbs.map((verb) => ({ group, resource, verb, ...(namespace && { namespace }) }));
+}
+
 /** Permissions that only clusters with certificates from cert-manager need. */
 export function certManagerPermissions(spec: EtcdSpec): RbacPermission[] {
-  const here = (resource: string, verbs: string[]) =>
-    verbs.map((verb) => ({ group: "cert-manager.io", resource, verb, namespace: spec.namespace }));
+  const here = (resource: string, verbs: string[]) => permissionsOn(GROUP, resource, verbs, spec.namespace);
   const own = ownIssuerOf(spec);
   return [
     ...here("certificates", OBJECT),
@@ -20,18 +26,13 @@ export function certManagerPermissions(spec: EtcdSpec): RbacPermission[] {
 
 /** Permissions to create and delete an issuer with its CA. */
 export function ownIssuerPermissions({ namespace, kind }: IssuerSpec): RbacPermission[] {
-  const all = (resource: string): RbacPermission[] =>
-    OBJECT.map((verb) => ({ group: "cert-manager.io", resource, verb }));
-  const here = [
-    ...all("certificates"),
-    ...all("issuers"),
-    ...["get", "delete"].map((verb) => ({ group: "", resource: "secrets", verb })),
-    // The CA's Secret is deleted only when no pod mounts it.
-    { group: "", resource: "pods", verb: "list" },
-  ];
   return [
-    ...here.map((permission) => ({ ...permission, namespace })),
-    ...(kind === "ClusterIssuer" ? all("clusterissuers") : []),
+    ...permissionsOn(GROUP, "certificates", OBJECT, namespace),
+    ...permissionsOn(GROUP, "issuers", OBJECT, namespace),
+    ...permissionsOn("", "secrets", ["get", "delete"], namespace),
+    // The CA's Secret is deleted only when no pod mounts it.
+    ...permissionsOn("", "pods", ["list"], namespace),
+    ...(kind === "ClusterIssuer" ? permissionsOn(GROUP, "clusterissuers", OBJECT) : []),
   ];
 }
 
@@ -39,11 +40,7 @@ export function ownIssuerPermissions({ namespace, kind }: IssuerSpec): RbacPermi
 function issuerPermissions({ namespace, tls }: EtcdSpec): RbacPermission[] {
   const kinds = new Set((tls?.certificates ?? []).map(({ issuerRef: ref }) => ref && `${ref.apiGroup} ${ref.kind}`));
   return [
-    ...(kinds.has("cert-manager.io Issuer")
-      ? [{ group: "cert-manager.io", resource: "issuers", verb: "get", namespace }]
-      : []),
-    ...(kinds.has("cert-manager.io ClusterIssuer")
-      ? [{ group: "cert-manager.io", resource: "clusterissuers", verb: "get" }]
-      : []),
+    ...(kinds.has("cert-manager.io Issuer") ? permissionsOn(GROUP, "issuers", ["get"], namespace) : []),
+    ...(kinds.has("cert-manager.io ClusterIssuer") ? permissionsOn(GROUP, "clusterissuers", ["get"]) : []),
   ];
 }

@@ -1,6 +1,6 @@
 import { certificateName, type LeafSpec } from "../../config";
-import { CERT_MANAGER, fingerprint, renderCertificates } from "../../manifests";
-import { type CertificateObject, notIssued } from "../certificates";
+import { fingerprint, renderCertificates } from "../../manifests";
+import { notIssued, readCertificate } from "../certificates";
 import { contains, type KubeCluster } from "../cluster";
 import type { PlanStep } from "../plan";
 
@@ -23,7 +23,7 @@ export async function comingWrite(cluster: KubeCluster, leaf: LeafSpec, { steps,
   if (!material) return "certificate";
   if (!leaf.issuerRef) return leaves && leaves[alias] !== fingerprint(material.certificate) ? "certificate" : undefined;
   const name = certificateName(cluster.spec, alias);
-  const live = (await cluster.get(CERT_MANAGER, "Certificate", name)) as CertificateObject | undefined;
+  const live = await readCertificate(cluster, { alias });
   if (!live || notIssued(live) || steps.some((step) => step.kind === "reissue" && step.certificate === name))
     return "certificate";
   const wanted = renderCertificates(cluster.spec).find(({ metadata }) => metadata.name === name)!;

@@ -1,4 +1,13 @@
-import { type Alias, type CodedProblem, certificateName, certificateOf, type EtcdSpec, keyName } from "../../config";
+import {
+  type Alias,
+  type CodedProblem,
+  certificateName,
+  certificateOf,
+  codedProblem,
+  type EtcdSpec,
+  keyName,
+  type RuleAndFix,
+} from "../../config";
 import type { KubeObject } from "../../manifests";
 import { checkMaterial, isOwnSecret, leafFault, purposesIn, withServedCa } from "../certificates";
 import { FatalError, type KubeCluster, readBundle, readTrustedCas, refuse } from "../cluster";
@@ -24,14 +33,8 @@ export async function checkGivenSecrets(cluster: KubeCluster, previous?: EtcdSpe
       const isOurs = secret !== undefined && isOwnSecret(secret, spec, previous);
       const wrong = isOurs ? OURS : wrongWith(secret, alias, spec, trusted, cluster.ports.clock.now());
       if (!wrong) return [];
-      const label = `Secret ${spec.namespace}/${secretName}`;
-      const problem: CodedProblem = {
-        code: "ETCD_CERTIFICATE_UNUSABLE",
-        path: `etcd:tls.secrets.${alias}`,
-        value: secretName,
-        rule: `${label} ${wrong[0]}`,
-        fix: wrong[1],
-      };
+      const rule = `Secret ${spec.namespace}/${secretName} ${wrong.rule}`;
+      const problem = codedProblem("ETCD_CERTIFICATE_UNUSABLE", `tls.secrets.${alias}`, secretName, rule, wrong.fix);
       return [isIncomplete(secret) ? { ...problem, missing: true as const } : problem];
     }),
   );
@@ -43,12 +46,10 @@ export async function assertGivenSecrets(cluster: KubeCluster, previous: EtcdSpe
   refuse((await Promise.all([checkGivenSecrets(cluster, previous), checkTrustedSecrets(cluster, previous)])).flat());
 }
 
-type Wrong = [rule: string, fix: string];
-
-const OURS: Wrong = [
-  "was created by this stack itself or has its labels, so an update may delete it",
-  "Copy only its data (no labels, annotations or owner references) into a Secret with another name, and name that one. You must then renew that certificate yourself",
-];
+const OURS: RuleAndFix = {
+  rule: "was created by this stack itself or has its labels, so an update may delete it",
+  fix: "Copy only its data (no labels, annotations or owner references) into a Secret with another name, and name that one. You must then renew that certificate yourself",
+};
 
 function wrongWith(
   secret: KubeObject | undefined,
@@ -56,18 +57,17 @@ function wrongWith(
   spec: EtcdSpec,
   trusted: string,
   now: number,
-): Wrong | undefined {
+): RuleAndFix | undefined {
   const files = givenFiles(secret);
-  if (!files) return ["does not exist, or has no tls.crt and tls.key", `Create it with ${LAYOUT}`];
-  if ("rule" in files) return [files.rule, files.fix];
+  if (!files) return { rule: "does not exist, or has no tls.crt and tls.key", fix: `Create it with ${LAYOUT}` };
+  if ("rule" in files) return files;
   const { material, caFault } = files;
   const fault = leafFault(spec, certificateOf(spec.tls, alias)!, material, `${material.ca}\n${trusted}`, now);
-  if (fault?.kind !== "untrusted") return fault && [`contains a certificate that ${fault.why}`, fault.fix];
-  if (caFault) return [caFault.rule, caFault.fix];
-  return [
-    `contains a certificate that ${fault.why}`,
-    `Write the CA that signed it into ca.crt, or add that CA to ${keyName("tls.trustedCAs")}`,
-  ];
+  if (!fault) return undefined;
+  const rule = `contains a certificate that ${fault.why}`;
+  if (fault.kind !== "untrusted") return { rule, fix: fault.fix };
+  const fix = `Write the CA that signed it into ca.crt, or add that CA to ${keyName("tls.trustedCAs")}`;
+  return caFault ?? { rule, fix };
 }
 
 /** The CAs in the Secrets, PEM. Throws `FatalError` if a Secret is missing. */

@@ -1,12 +1,12 @@
 import {
   CLUSTER_RESOURCE_NAMESPACE,
   type CodedProblem,
+  codedProblem,
   containsCertificate,
   type EtcdSpec,
   type IssuerRef,
   isBlank,
   keyName,
-  type LeafAlias,
   type LeafSpec,
   leafPath,
   orFault,
@@ -55,7 +55,7 @@ export async function learnCa(
   const { material } = first!;
   refuse(forbiddenNames(spec, ref, certificates, { ...material, ca: `${orEmpty(material.ca)}\n${further}` }));
   for (const proof of [first!, ...others]) onIssued?.(proof.request, proof.material);
-  const terms = { now: ports.clock.now(), purposes: purposesOf(...certificates.map(aliasOf)) };
+  const terms = { now: ports.clock.now(), purposes: purposesOf(...certificates.map(({ alias }) => alias)) };
   const ca = checkedCa(material.certificate, material.ca ?? "", ref, further, terms);
   for (const { request, material: other } of others)
     checkedCa(other.certificate, ca, ref, further, { ...terms, purposes: purposesOf(request.alias) });
@@ -126,10 +126,6 @@ export async function assertPermittedNames({ ports, spec }: KubeCluster, ref: Is
   }
 }
 
-function aliasOf({ alias }: LeafSpec): LeafAlias {
-  return alias;
-}
-
 /**
  * Reads an issuer's CA without requesting a certificate, from the Secret that a cert-manager CA issuer names. Returns
  * `undefined` for other issuers, or if the user may not read the Secret. Changes nothing, so previews can use it.
@@ -187,14 +183,8 @@ function forbiddenNames(spec: EtcdSpec, ref: IssuerRef, leaves: LeafSpec[], sign
       const why = refusedName({ dns, ips, uris, emails }, readProfile(ca));
       if (!why) continue;
       const rule = `cannot come from ${ref.kind} ${ref.name}, whose CA ${inOneLine(ca.subject)} has name constraints: ${why}`;
-      return [
-        {
-          code: "ETCD_CERTIFICATE_UNUSABLE",
-          path: `etcd:${leafPath(alias)}`,
-          rule,
-          fix: `To use this CA, ${namesAdvice(spec)}`,
-        },
-      ];
+      const fix = `To use this CA, ${namesAdvice(spec)}`;
+      return [codedProblem("ETCD_CERTIFICATE_UNUSABLE", leafPath(alias), undefined, rule, fix)];
     }
   }
   return [];

@@ -7,8 +7,8 @@ import {
   type LeafSpec,
   pathName,
 } from "../../config";
-import { CERT_MANAGER, type KubeObject, renderCertificates } from "../../manifests";
-import { checkMaterial, isReady, lifetimeFault } from "../certificates";
+import { type KubeObject, renderCertificates } from "../../manifests";
+import { checkMaterial, isReady, lifetimeFault, readCertificate } from "../certificates";
 import { type Cluster, contains, isOnKubernetes, type KubeCluster, readBundle, signerOf } from "../cluster";
 import { certificatesOf, chainsTo, union, unionOfKnown } from "../x509";
 import { checkIssuer, issuerProblems } from "./issuer-problems";
@@ -79,7 +79,7 @@ async function isAsRequested(cluster: KubeCluster, { alias }: LeafSpec, previous
   const name = certificateName(cluster.spec, alias);
   const specIn = (spec: EtcdSpec): KubeObject["spec"] =>
     renderCertificates(spec).find(({ metadata }) => metadata.name === name)?.spec;
-  const live = await cluster.get(CERT_MANAGER, "Certificate", name);
+  const live = await readCertificate(cluster, { alias });
   const [wanted, old] = [specIn(cluster.spec), previous && specIn(previous)];
   if (!live || !isReady(live) || !contains(live.spec, wanted)) return false;
   // A field that was removed from the config is still in the live object.

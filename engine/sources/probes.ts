@@ -4,6 +4,7 @@ import { CERT_MANAGER, type KubeObject, renderCertificate } from "../../manifest
 import { awaitCertificate, NO_FAILURE } from "../certificates";
 import { early, type KubeCluster, type NamedCluster } from "../cluster";
 import type { KubePorts, RbacPermission, SecretMaterial } from "../ports";
+import { permissionsOn } from "./cert-manager-permissions";
 
 /** The label on a test Certificate (a probe) and its Secret. Its value is the name of the cluster. */
 const PROBE_OF = "pulumi-etcd/probe-of";
@@ -70,9 +71,7 @@ function listProbes({ ports: { kube }, spec }: NamedCluster<KubePorts>, apiVersi
 
 function sweepPermissions(namespace: string): RbacPermission[] {
   const kinds = { "cert-manager.io": "certificates", "": "secrets" };
-  return Object.entries(kinds).flatMap(([group, resource]) =>
-    ["list", "delete"].map((verb) => ({ group, resource, verb, namespace })),
-  );
+  return Object.entries(kinds).flatMap(([group, kind]) => permissionsOn(group, kind, ["list", "delete"], namespace));
 }
 
 /**

@@ -1,5 +1,5 @@
-import { certificateName } from "../../config";
-import { CERT_MANAGER, renderCertificate } from "../../manifests";
+import { renderCertificate } from "../../manifests";
+import { readCertificate } from "../certificates";
 import { contains, failedStep, type KubeCluster } from "../cluster";
 import type { SecretMaterial } from "../ports";
 import { certificatesOf } from "../x509";
@@ -40,12 +40,8 @@ function distinct(requests: Request[]): Request[] {
 
 /** The current certificate, if its Certificate object makes the same request. */
 async function issuedBefore(cluster: KubeCluster, request: Request): Promise<SecretMaterial | undefined> {
-  const { spec } = cluster;
-  const [live, material] = await Promise.all([
-    cluster.get(CERT_MANAGER, "Certificate", certificateName(spec, request.alias)),
-    cluster.secret(request.secretName),
-  ]);
-  return live && contains(live.spec, renderCertificate(spec, request).spec) ? material : undefined;
+  const [live, material] = await Promise.all([readCertificate(cluster, request), cluster.secret(request.secretName)]);
+  return live && contains(live.spec, renderCertificate(cluster.spec, request).spec) ? material : undefined;
 }
 
 function signerOf({ certificate, ca = "" }: SecretMaterial): string {

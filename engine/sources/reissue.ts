@@ -8,6 +8,7 @@ import {
   hasFailed,
   issueDeadlineMs,
   NOT_STARTED,
+  readCertificate,
   refusedRequests,
   requestFault,
   throwIfFailed,
@@ -23,7 +24,7 @@ const CLOCK_SKEW_MS = 5 * 60_000;
  * Annotation with the token for which a Certificate was last rotated. A token rotates a Certificate only once, even if
  * the update was interrupted.
  */
-export const ROTATED_FOR = "pulumi-etcd/rotated-for";
+const ROTATED_FOR = "pulumi-etcd/rotated-for";
 
 /** The annotation needs its own field manager. Otherwise Pulumi's apply of the Certificate would remove it. */
 const ROTATION_MANAGER = "pulumi-etcd-rotation";
@@ -77,13 +78,8 @@ export async function toRotate(cluster: KubeCluster, token: string | undefined):
   const { spec } = cluster;
   if (token === undefined || !spec.tls) return [];
   const certificates = ownCertificates(spec.tls);
-  const objects = await Promise.all(certificates.map((certificate) => read(cluster, certificate)));
+  const objects = await Promise.all(certificates.map((certificate) => readCertificate(cluster, certificate)));
   return certificates.filter((_, i) => objects[i]?.metadata.annotations?.[ROTATED_FOR] !== token);
-}
-
-function read(cluster: KubeCluster, { alias }: LeafSpec): Promise<CertificateObject | undefined> {
-  const name = certificateName(cluster.spec, alias);
-  return cluster.get(CERT_MANAGER, "Certificate", name) as Promise<CertificateObject | undefined>;
 }
 
 /**
@@ -91,7 +87,7 @@ function read(cluster: KubeCluster, { alias }: LeafSpec): Promise<CertificateObj
  * certificate is reissued manually.
  */
 export async function failedBefore(cluster: KubeCluster, certificate: LeafSpec): Promise<boolean> {
-  const object = await read(cluster, certificate);
+  const object = await readCertificate(cluster, certificate);
   return object !== undefined && hasFailed(object);
 }
 
@@ -110,7 +106,7 @@ export async function reissue(cluster: KubeCluster, certificate: LeafSpec, { tok
   const name = certificateName(spec, certificate.alias);
   const options = { deadlineMs: issueDeadlineMs(spec), soon: true };
   const mark = async () => {
-    const object = await read(cluster, certificate);
+    const object = await readCertificate(cluster, certificate);
     if (!object) return "it does not exist";
     const refused = hasFailed(object) ? await refusedRequests(cluster, name) : [];
     await ports.kube.replaceStatus(marked(object, new Date(ports.clock.now()).toISOString()));
@@ -125,7 +121,7 @@ export async function reissue(cluster: KubeCluster, certificate: LeafSpec, { tok
   if (token !== undefined) await rememberToken(cluster, name, token);
   let echoes = 0;
   const look = async () => {
-    const object = await read(cluster, certificate);
+    const object = await readCertificate(cluster, certificate);
     const issuing = object?.status?.conditions?.find(({ type }) => type === "Issuing");
     if ((object?.status?.revision ?? 0) > before.revision && !issuing) return { done: undefined };
     if (object && hasFailed(object) && (await isEcho(cluster, name, before.refused))) {

@@ -3,7 +3,7 @@ import { certificateOf, certificateSource, type EtcdSpec } from "../../config";
 import { assertCertificates } from "../certificates";
 import { readBundle } from "../cluster";
 import { withTrusted } from "../x509";
-import { certManagerPermissions } from "./cert-manager-permissions";
+import { certManagerPermissions, permissionsOn } from "./cert-manager-permissions";
 import { checkGivenSecrets, givenCas } from "./given-secrets";
 import { blockingIssuerProblems } from "./issuer-outage";
 import { issuersOf } from "./issuers";
@@ -21,7 +21,10 @@ const none: CertificateSource = {
 
 /** cert-manager issues and renews the certificates. */
 const issuer: CertificateSource = {
-  permissions: (spec) => [...secretPermissions(spec, ["get", "list", "delete"]), ...certManagerPermissions(spec)],
+  permissions: (spec) => [
+    ...permissionsOn("", "secrets", ["get", "list", "delete"], spec.namespace),
+    ...certManagerPermissions(spec),
+  ],
   problems: blockingIssuerProblems,
   async cas(cluster, _ca, lookUp) {
     const cas: string[] = [];
@@ -40,7 +43,7 @@ const issuer: CertificateSource = {
 
 /** Pulumi writes the Secrets itself. The engine only checks that they exist and that their CA stays trusted. */
 const written: Pick<CertificateSource, "permissions" | "preview" | "sync"> = {
-  permissions: (spec) => secretPermissions(spec, ["get", "list", "delete", "create", "patch"]),
+  permissions: (spec) => permissionsOn("", "secrets", ["get", "list", "delete", "create", "patch"], spec.namespace),
   preview: async () => [],
   async sync(cluster, { finalCas }, journal) {
     await assertCertificates(cluster, finalCas);
@@ -67,8 +70,4 @@ const SOURCES = { issuer, ca: ownCa, secrets: givenSecrets };
 
 export function sourceOf({ tls }: EtcdSpec): CertificateSource {
   return tls ? SOURCES[certificateSource(tls)] : none;
-}
-
-function secretPermissions({ namespace }: EtcdSpec, verbs: string[]) {
-  return verbs.map((verb) => ({ group: "", resource: "secrets", verb, namespace }));
 }

@@ -1,4 +1,4 @@
-import { type CodedProblem, type EtcdSpec, ownIssuerName, same } from "../../config";
+import { type CodedProblem, codedProblem, type EtcdSpec, ownIssuerName, same } from "../../config";
 import { COMPONENT, type KubeObject } from "../../manifests";
 import { isOwnSecret, secretsOf } from "../certificates";
 import type { KubeCluster } from "../cluster";
@@ -10,15 +10,10 @@ export async function checkTrustedSecrets(cluster: KubeCluster, previous?: EtcdS
   const found = spec.tls.trustedCAs.map(async (ca, index): Promise<CodedProblem[]> => {
     const secret = "secret" in ca ? await cluster.get("v1", "Secret", ca.secret.name) : undefined;
     if (!secret || !isOwnSecret(secret, spec, previous) || isKept(secret, spec)) return [];
-    return [
-      {
-        code: "ETCD_CERTIFICATE_UNUSABLE",
-        path: `etcd:tls.trustedCAs[${index}].secret.name`,
-        value: secret.metadata.name,
-        rule: `Secret ${spec.namespace}/${secret.metadata.name} belongs to an earlier config of this cluster, so an update may delete it`,
-        fix: "Write its CA certificate into this entry as `pem` instead",
-      },
-    ];
+    const { name } = secret.metadata;
+    const rule = `Secret ${spec.namespace}/${name} belongs to an earlier config of this cluster, so an update may delete it`;
+    const fix = "Write its CA certificate into this entry as `pem` instead";
+    return [codedProblem("ETCD_CERTIFICATE_UNUSABLE", `tls.trustedCAs[${index}].secret.name`, name, rule, fix)];
   });
   return (await Promise.all(found)).flat();
 }

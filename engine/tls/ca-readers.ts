@@ -1,6 +1,5 @@
 import type { X509Certificate } from "node:crypto";
 import {
-  certificateName,
   certificateOf,
   codedProblem,
   type IssuerRef,
@@ -11,9 +10,9 @@ import {
   terms,
   trustBundleName,
 } from "../../config";
-import { CERT_MANAGER } from "../../manifests";
 import type { Planning } from "../action";
 import { type Application, type ApplicationProblem, readApplications, readsOurFiles } from "../applications";
+import { readCertificate } from "../certificates";
 import type { KubePorts } from "../ports";
 import { peekCa } from "../sources";
 import { anchorsOf, certificatesBeyond, certificatesOf, type Trust } from "../x509";
@@ -130,7 +129,7 @@ async function assumption({ cluster }: Planning<KubePorts>, { ref, leaves: [leaf
   const { spec } = cluster;
   const text = `${ref} does not use ConfigMap ${trustBundleName(spec)}, so the update keeps both CAs in ca.crt of Secret ${leaf!.secretName} during the CA rotation. If it reads another file, it needs the new CA there`;
   if (!spec.tls!.pauseCAChange || !leaf!.issuerRef) return text;
-  const certificate = await cluster.get(CERT_MANAGER, "Certificate", certificateName(spec, leaf!.alias));
+  const certificate = await readCertificate(cluster, leaf!);
   const { renewalTime } = (certificate?.status ?? {}) as { renewalTime?: string };
   return `${text}. A renewal by cert-manager removes the old CA until the next update, so end the pause before ${renewalTime ?? "the next one"}`;
 }

@@ -7,7 +7,6 @@ export { warnOfEndingCa } from "./ending-ca";
 export {
   changesSource,
   copyOldServerCert,
-  heldStep,
   keepsOldServerCert,
   replacesServerCa,
   servesOldServerCert,

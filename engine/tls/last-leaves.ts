@@ -1,6 +1,6 @@
 import { certificateName, certificateOf, certificateSource, type EtcdSpec, ownCertificates } from "../../config";
-import { CERT_MANAGER } from "../../manifests";
 import type { Action, Update } from "../action";
+import { readCertificate } from "../certificates";
 import { assertSecretPermissions } from "../checks";
 import { hasKubernetes, isOnKubernetes, type Journal, type KubeCluster, type Observation } from "../cluster";
 import type { PlanStep } from "../plan";
@@ -50,8 +50,7 @@ async function lastLeaves(update: Update): Promise<LastLeaves | undefined> {
 }
 
 async function haveCertificates(cluster: KubeCluster, spec: EtcdSpec): Promise<boolean> {
-  const names = ownCertificates(spec.tls).map(({ alias }) => certificateName(spec, alias));
-  const found = await Promise.all(names.map((name) => cluster.get(CERT_MANAGER, "Certificate", name)));
+  const found = await Promise.all(ownCertificates(spec.tls).map((leaf) => readCertificate(cluster, leaf)));
   return found.every((certificate) => certificate !== undefined);
 }
 

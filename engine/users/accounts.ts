@@ -195,15 +195,8 @@ async function readSecret(ports: KubePorts, namespace: string, { name, secretNam
   const user = await readVersionedUser(ports, namespace, { name, secretName }, path);
   if (user.name !== name) {
     const rule = `has the username ${user.name} instead of ${name}`;
-    refuse([
-      {
-        code: "ETCD_AUTH_FAILED",
-        path,
-        value: secretName,
-        rule,
-        fix: "Correct the name in the config or in the Secret",
-      },
-    ]);
+    const fix = "Correct the name in the config or in the Secret";
+    refuse([{ code: "ETCD_AUTH_FAILED", path, value: secretName, rule, fix }]);
   }
   return user;
 }

@@ -1,4 +1,4 @@
-import { type EtcdSpec, keyName } from "../../config";
+import { keyName } from "../../config";
 import { deleteUserCommand, FatalError, type KubeCluster, observe } from "../cluster";
 import type { AccountChange } from "../ports";
 import { checkPassword } from "./password-check";
@@ -12,7 +12,7 @@ export async function verifyEnabled(
   steps: AccountChange[],
   { passwords, change }: Enabled,
 ): Promise<void> {
-  if (!steps.some(({ kind }) => kind === "enable") || takesCertificates(cluster.spec)) return;
+  if (!steps.some(({ kind }) => kind === "enable") || cluster.spec.tls?.client.auth === "required") return;
   const isCreated = (name: string): boolean => steps.some((step) => step.kind === "add-user" && step.user === name);
   const older = Object.entries(passwords).filter(([name]) => !isCreated(name));
   if (older.length === 0) return;
@@ -33,8 +33,4 @@ interface Enabled {
   /** By user. */
   passwords: Record<string, string>;
   change: (step: AccountChange) => Promise<void>;
-}
-
-function takesCertificates({ tls }: EtcdSpec): boolean {
-  return tls?.client.auth === "required";
 }

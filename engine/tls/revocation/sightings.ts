@@ -1,7 +1,6 @@
 import {
   type Alias,
   applicationOf,
-  certificateName,
   certificateOf,
   durationSeconds,
   type EtcdSpec,
@@ -12,7 +11,7 @@ import {
 } from "../../../config";
 import { CERT_MANAGER, fingerprint, type KubeObject } from "../../../manifests";
 import type { HandedClients, Update } from "../../action";
-import type { CertificateObject } from "../../certificates";
+import { type CertificateObject, ISSUED_FOR, readCertificate } from "../../certificates";
 import {
   type ClientRecord,
   isOnKubernetes,
@@ -132,12 +131,12 @@ async function onKubernetes({ request, previous }: Update, cluster: KubeCluster,
   const original = tls?.secrets?.[alias as Alias];
   const isIssued = old?.seen !== undefined || leaves.some(({ issuerRef }) => issuerRef);
   const [object, supplied, ...materials] = await Promise.all([
-    isIssued ? cluster.get(CERT_MANAGER, "Certificate", certificateName(cluster.spec, alias)) : undefined,
+    isIssued ? readCertificate(cluster, client) : undefined,
     original ? cluster.get("v1", "Secret", original) : undefined,
     ...[...new Set(leaves.map(({ secretName }) => secretName))].map((name) => cluster.secret(name)),
   ]);
   const certificates = materials.flatMap((material) => known(material?.certificate));
-  const history = object && (await readHistory(object as CertificateObject, certificates, client));
+  const history = object && (await readHistory(object, certificates, client));
   const [current] = materials;
   const files = givenFiles(supplied);
   const isKept = current !== undefined && request.leaves?.[alias] === fingerprint(current.certificate);
@@ -162,7 +161,7 @@ async function readHistory(
   const own = unread.length > 0 ? await requests() : [];
   const issued = unread.map((each) =>
     own
-      .filter(({ metadata: { annotations = {} } }) => annotations["cert-manager.io/certificate-name"] === name)
+      .filter(({ metadata: { annotations = {} } }) => annotations[ISSUED_FOR] === name)
       .filter(({ metadata }) => metadata.annotations![REVISION] === String(each))
       .flatMap((request) => known(atob((request.status as { certificate?: string } | undefined)?.certificate ?? ""))),
   );

@@ -32,6 +32,10 @@ export function memberName(spec: Pick<EtcdSpec, "name" | "hosts">, ordinal: numb
   return spec.hosts?.members[ordinal]?.name ?? `${spec.name}-${ordinal}`;
 }
 
+export function memberNames(spec: Pick<EtcdSpec, "name" | "hosts" | "replicas">): string[] {
+  return Array.from({ length: spec.replicas }, (_, ordinal) => memberName(spec, ordinal));
+}
+
 /** Strips the optional token from a value: `etcd-1` and `etcd-1/2026-01-01` name the same member. */
 export function withoutToken(value: string): string {
   return value.split("/")[0]!;

@@ -30,7 +30,15 @@ export { untilAnswered } from "./long-call";
 export { managersOf } from "./managers";
 export { isMigrated, MIGRATION_MANAGER, oldWorkload, recordMigration } from "./migration";
 export { refreshMounts } from "./mounts";
-export { hasKubernetes, type KubeObservation, type Observation, observe, votersOf, withFirstMember } from "./observe";
+export {
+  comingPod,
+  hasKubernetes,
+  type KubeObservation,
+  type Observation,
+  observe,
+  votersOf,
+  withFirstMember,
+} from "./observe";
 export { leaseName, platformPorts } from "./platform-ports";
 export { hasFormerPassword, hasOtherPassword } from "./previous-password";
 export { codeOf, Refusal, refuse } from "./refusal";

@@ -1,4 +1,4 @@
-import { memberName, peerUrl, withoutToken } from "../../config";
+import { type EtcdSpec, memberName, peerUrl, withoutToken } from "../../config";
 import { type MemberTls, peerScheme, type Stage } from "../../manifests";
 import { expected, type KubePorts, type LivePod, type LiveWorkload, type Member, type Ports } from "../ports";
 import { CALL_DEADLINE_MS, type Cluster, isOnKubernetes } from "./cluster";
@@ -109,6 +109,12 @@ function despiteAlarm(pod: LivePod, { members = [], blamed }: Answer): LivePod {
   return isGood ? { ...pod, ready: true } : pod;
 }
 
+/** Predicts the pod of a member once it runs on the workload's template. */
+export function comingPod(spec: EtcdSpec, workload: LiveWorkload, ordinal: number): LivePod {
+  const { templateAnnotations: annotations, updateRevision: revision } = workload;
+  return { name: memberName(spec, ordinal), uid: "", ordinal, revision, annotations, ready: true, terminating: false };
+}
+
 /**
  * Predicts the cluster once its first member runs, alone or alongside the members of another StatefulSet. `stage`: the
  * stage that the member starts on. `count`: the number of members that start together.
@@ -120,11 +126,7 @@ export function withFirstMember<P extends Ports>(
   count = 1,
 ): Observation<P> {
   const { cluster, workload } = observation;
-  const { templateAnnotations: annotations, updateRevision: revision } = workload!;
-  const pods = Array.from({ length: count }, (_, ordinal): LivePod => {
-    const name = memberName(cluster.spec, ordinal);
-    return { name, uid: "", ordinal, revision, annotations, ready: true, terminating: false };
-  });
+  const pods = Array.from({ length: count }, (_, ordinal) => comingPod(cluster.spec, workload!, ordinal));
   const own = pods.map(({ name, ordinal }): Member => {
     const peerUrls = [peerUrl(cluster.spec, ordinal, peerScheme(stage))];
     return { id: "", name, peerUrls, clientUrls: [], isLearner: false };

@@ -1,7 +1,7 @@
 import { mergedMetadata } from "../../config";
 import { againstPruning, withoutPruning } from "../../manifests";
 import type { KubeCluster } from "../cluster";
-import { claimName, readClaim } from "./claim";
+import { claimName, readClaims } from "./claim";
 
 /** The PVCs outlive the workload, and no Pulumi resource manages them. */
 const VOLUME_MANAGER = "pulumi-etcd-volumes";
@@ -31,8 +31,7 @@ export async function writeClaimMetadata(
 /** The labels and annotations that the members' PVCs lack, as lines. */
 export async function claimDrift(cluster: KubeCluster): Promise<string[]> {
   const { spec } = cluster;
-  const read = await Promise.all(Array.from({ length: spec.replicas }, (_, ordinal) => readClaim(cluster, ordinal)));
-  const claims = read.flatMap((claim) => claim?.metadata ?? []);
+  const claims = (await readClaims(cluster, spec.replicas)).map(({ claim }) => claim.metadata);
   const { labels, annotations = {} } = spec.claims ?? {};
   const written = withoutPruning(annotations);
   const wanted = Object.fromEntries(Object.keys(annotations).map((name) => [name, written[name]!]));

@@ -43,9 +43,9 @@ export interface MemberClaim {
   claim: KubeObject & Pvc;
 }
 
-/** The existing PVCs of all possible ordinals. */
-export async function readClaims(cluster: KubeCluster): Promise<MemberClaim[]> {
-  const found = await Promise.all(Array.from({ length: MOST_MEMBERS }, (_, ordinal) => readClaim(cluster, ordinal)));
+/** The existing PVCs of the first `members` ordinals, by default of all possible ones. */
+export async function readClaims(cluster: KubeCluster, members = MOST_MEMBERS): Promise<MemberClaim[]> {
+  const found = await Promise.all(Array.from({ length: members }, (_, ordinal) => readClaim(cluster, ordinal)));
   return found.flatMap((claim, ordinal) => (claim ? [{ ordinal, claim }] : []));
 }
 

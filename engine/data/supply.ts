@@ -2,7 +2,7 @@ import { type EtcdSpec, keyName } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { claimFromTemplate, type KubeCluster, type KubeObservation } from "../cluster";
 import { type LiveWorkload, type RbacPermission, tolerate } from "../ports";
-import { hasStaticVolume, isLess, keptOrdinals, type Pvc, readClaim } from "./claim";
+import { hasStaticVolume, isLess, type Pvc, readClaims } from "./claim";
 import { classOf, nextStorage } from "./volume-class";
 
 /** Where new volumes come from. */
@@ -92,6 +92,5 @@ async function defaultClass({ ports, spec }: KubeCluster, workload: LiveWorkload
 }
 
 async function memberClaims(cluster: KubeCluster): Promise<(KubeObject & Pvc)[]> {
-  const claims = await Promise.all(keptOrdinals(cluster, cluster.spec).map((ordinal) => readClaim(cluster, ordinal)));
-  return claims.filter((claim) => claim !== undefined);
+  return (await readClaims(cluster, cluster.spec.replicas)).map(({ claim }) => claim);
 }

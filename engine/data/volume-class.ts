@@ -6,19 +6,18 @@ import {
   hasOutdatedClaimMetadata,
   type KubeCluster,
   type KubeObservation,
-  MOST_MEMBERS,
   templateStorage,
 } from "../cluster";
 import type { LiveWorkload } from "../ports";
 import {
   asksOtherSize,
   claimName,
-  claimNames,
   isLess,
   keptOrdinals,
   type MemberClaim,
   type Pvc,
   readClaim,
+  readClaims,
 } from "./claim";
 import { deleteData } from "./deletion";
 
@@ -44,9 +43,8 @@ export async function misplacedMembers(
   spec: EtcdSpec,
 ): Promise<MemberClaim[]> {
   if (!workload || spec.storage.className === undefined) return [];
-  const ordinals = keptOrdinals(cluster, spec);
-  const claims = await Promise.all(ordinals.map((ordinal) => readClaim(cluster, ordinal)));
-  return claims.flatMap((claim, ordinal) => (claim && isMisplaced(claim, spec.storage) ? { ordinal, claim } : []));
+  const claims = await readClaims(cluster, keptOrdinals(cluster, spec).length);
+  return claims.filter(({ claim }) => isMisplaced(claim, spec.storage));
 }
 
 /** Whether a PVC's StorageClass differs from the wanted one; false if no class is specified. */
@@ -115,9 +113,9 @@ export async function deleteVolume(
   if (!claim || !isOld(claim, volume)) return undefined;
   const { deletionTimestamp } = claim.metadata;
   // The StorageClass may have been reverted since an interrupted update.
-  if (own === undefined && isHeld(claim)) await release(cluster, ordinal);
+  if (own === undefined) await releaseClaim(cluster, claim);
   if (deletionTimestamp !== undefined) return undefined;
-  if (own) await applyFinalizers(cluster, ordinal, [HELD]);
+  if (own) await applyFinalizers(cluster, claim, [HELD]);
   return deleteData({ reason: "replacement", cluster, claims: [claim] });
 }
 
@@ -130,7 +128,7 @@ export async function makeVolume(
 ): Promise<string | undefined> {
   const held = await readClaim(cluster, ordinal);
   if (held && !isUnused(held)) return held.metadata.uid;
-  if (held) await release(cluster, ordinal);
+  if (held) await applyFinalizers(cluster, held, []);
   const name = claimName(cluster.spec, ordinal);
   const made: KubeObject & Pvc = await cluster.ports.kube.create(claimFromTemplate(workload, name, own));
   if (!isOld(made, { storage: own })) return made.metadata.uid;
@@ -152,16 +150,11 @@ function isHeld({ metadata: { finalizers = [] } }: KubeObject): boolean {
 
 /** Removes the finalizer that an interrupted move to another StorageClass has left on a PVC. */
 export async function releaseClaim(cluster: KubeCluster, claim: KubeObject): Promise<void> {
-  const ordinal = claimNames({ ...cluster.spec, replicas: MOST_MEMBERS }).indexOf(claim.metadata.name);
-  if (isHeld(claim)) await release(cluster, ordinal);
+  if (isHeld(claim)) await applyFinalizers(cluster, claim, []);
 }
 
-function release(cluster: KubeCluster, ordinal: number): Promise<void> {
-  return applyFinalizers(cluster, ordinal, []);
-}
-
-async function applyFinalizers({ ports, spec }: KubeCluster, ordinal: number, finalizers: string[]): Promise<void> {
-  const metadata = { name: claimName(spec, ordinal), namespace: spec.namespace, finalizers };
+async function applyFinalizers({ ports, spec }: KubeCluster, claim: KubeObject, finalizers: string[]): Promise<void> {
+  const metadata = { name: claim.metadata.name, namespace: spec.namespace, finalizers };
   await ports.kube.apply({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata }, { fieldManager: HOLD_MANAGER });
 }
 

@@ -4,7 +4,7 @@ import type { LivePod, Member } from "../ports";
 import { awaitCaches, cachedForMs } from "./ages";
 import { DialLog, READING_INTERVAL_MS, type Reports } from "./dial-log";
 import type { ClusterHealth, Voter } from "./health";
-import { reportsPeers } from "./links";
+import { namesOf, reportsPeers } from "./links";
 import { SustainedCondition } from "./sustained-condition";
 import { register, UrlTrial } from "./url-trial";
 
@@ -76,13 +76,6 @@ export async function unableToDial(
   const deadlineMs = lastTrialAt - clock.monotonic() + RESOLVED_WITHIN_MS;
   const intervalMs = (): number => pauseFor(clock.monotonic(), [...holds.values()]);
   return cluster.wait("ETCD_QUORUM_AT_RISK", what, look, { deadlineMs, intervalMs });
-}
-
-function namesOf(voters: Voter[]): string {
-  return voters
-    .map(({ pod }) => pod.name)
-    .sort()
-    .join(" and ");
 }
 
 /** With two voters, writes pause until the restarted one finds the other, so it must resolve that name before it stops. */

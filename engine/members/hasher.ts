@@ -1,4 +1,4 @@
-import { memberName } from "../../config";
+import { memberNames } from "../../config";
 import { bytes, CALL_DEADLINE_MS, type Cluster, failedStep, lastingProblem, timeFor, untilAnswered } from "../cluster";
 import { Failure, type HashAnswer, type MemberStatus } from "../ports";
 import { pickSuccessor } from "./ages";
@@ -124,7 +124,6 @@ export class Hasher {
 
 /** A member that is not compared may be down. */
 function healthOf(cluster: Cluster, pods: Compared[]): HealthCheck {
-  const names = Array.from({ length: cluster.spec.replicas }, (_, ordinal) => memberName(cluster.spec, ordinal));
-  const absent = names.filter((name) => !pods.some((pod) => nameOf(pod) === name));
+  const absent = memberNames(cluster.spec).filter((name) => !pods.some((pod) => nameOf(pod) === name));
   return new HealthCheck(cluster, () => readHealth(cluster, absent[0], [NO_SPACE], absent));
 }

@@ -58,11 +58,13 @@ async function missingLinks(cluster: Cluster, pairs: Pair[]): Promise<string | u
   const sees = (a: Voter, b: Voter): boolean => peers[asked.indexOf(a)]?.includes(b.id) ?? false;
   const missing = pairs.filter(([a, b]) => [a, b].some(reportsPeers) && !sees(a, b) && !sees(b, a));
   if (missing.length === 0) return undefined;
-  const texts = missing.map((pair) =>
-    pair
-      .map(({ pod }) => pod.name)
-      .sort()
-      .join(" and "),
-  );
+  const texts = missing.map(namesOf);
   return `there is no connection between ${texts.sort().join(", or between ")}. After a restart, a DNS cache can delay it; if this lasts, check DNS and the network between their peer ports`;
+}
+
+export function namesOf(voters: Voter[]): string {
+  return voters
+    .map(({ pod }) => pod.name)
+    .sort()
+    .join(" and ");
 }

@@ -7,10 +7,9 @@ import {
   minorsBetween,
   versionInTag,
 } from "../../config";
-import type { KubeObject } from "../../manifests";
 import { missingPermissionsProblem } from "../checks";
 import { type Cluster, isOnKubernetes, type Observation } from "../cluster";
-import { claimName, hasNoData, lostMember, PEER_SCHEME, withAdvice } from "../data";
+import { claimName, hasNoData, lostMember, PEER_SCHEME, readClaim, withAdvice } from "../data";
 import { NO_SPACE } from "../members";
 import { type LivePod, type PublicStatus, type RbacPermission, tolerate } from "../ports";
 import { hasImage, imageOf, isDown } from "../restarts";
@@ -74,9 +73,7 @@ export async function claimSign(cluster: Cluster, ordinal: number): Promise<stri
   if (!isOnKubernetes(cluster)) return [];
   const { spec } = cluster;
   const name = claimName(spec, ordinal);
-  const claim = (await cluster.get("v1", "PersistentVolumeClaim", name)) as
-    | (KubeObject & { metadata: { deletionTimestamp?: string } })
-    | undefined;
+  const claim = await readClaim(cluster, ordinal);
   const label = `PersistentVolumeClaim ${spec.namespace}/${name}`;
   if (!claim) return [`${label} is gone`];
   if (claim.metadata.deletionTimestamp) return [`${label} is being deleted, and its volume is deleted with the pod`];

@@ -27,8 +27,7 @@ export {
   unused,
   withDestructive,
 } from "./request";
-export type { RequestProblem } from "./review";
-export { type Case, declineStep, skipWarning } from "./review";
+export { type Case, declineStep, type RequestProblem, skipWarning } from "./review";
 export {
   type Asking,
   dueSource,

@@ -58,12 +58,8 @@ async function findEdit(
   return isIntact ? "admission" : "somebody";
 }
 
-interface Template {
-  metadata?: { annotations?: Record<string, string> };
-}
-
-function templateOf({ spec }: KubeObject): Template | undefined {
-  return (spec as { template?: Template } | undefined)?.template;
+function templateOf({ spec }: KubeObject): Partial<KubeObject> | undefined {
+  return (spec as { template?: Partial<KubeObject> } | undefined)?.template;
 }
 
 function withoutHash({ [TEMPLATE_HASH]: _, ...others }: Record<string, string>): Record<string, string> {

@@ -73,10 +73,6 @@ export function hashOf(rendering: Rendering, stage: Stage): string | undefined {
 
 /** Hash of the member template in a rendered workload. */
 export function templateHash(manifest: KubeObject): string | undefined {
-  const { template } = manifest.spec as PodTemplateHolder;
+  const { template } = manifest.spec as { template: KubeObject };
   return template.metadata.annotations?.[TEMPLATE_HASH];
-}
-
-interface PodTemplateHolder {
-  template: { metadata: { annotations?: Record<string, string> } };
 }

@@ -1,4 +1,4 @@
-import { memberName, minorOf, terms } from "../../config";
+import { memberNames, minorOf, terms } from "../../config";
 import { type KubeObject, PLAIN, peerScheme, stageOf } from "../../manifests";
 import {
   awaitTemplate,
@@ -153,8 +153,7 @@ export class Rollback {
 
   private withoutPod(pods: LivePod[]): string[] {
     const { spec, platform } = this.cluster;
-    const all = Array.from({ length: spec.replicas }, (_, ordinal) => memberName(spec, ordinal));
-    return platform.recreatesMembers ? all.filter((name) => !pods.some((pod) => pod.name === name)) : [];
+    return platform.recreatesMembers ? memberNames(spec).filter((name) => !pods.some((pod) => pod.name === name)) : [];
   }
 
   /** Returns the members that were rolled back, including any that began to fail during the rollback. */

@@ -5,7 +5,7 @@ import {
   jumpProblem,
   keyName,
   type Minor,
-  memberName,
+  memberNames,
   minorOf,
   minorsBetween,
   nextMinor,
@@ -25,7 +25,7 @@ export interface LiveVersions {
  * Queries every member's versions. A member that has no pod or does not answer is listed in `silent`, without an error.
  */
 export async function readVersions(cluster: Cluster, pods: LivePod[]): Promise<LiveVersions> {
-  const names = Array.from({ length: cluster.spec.replicas }, (_, ordinal) => memberName(cluster.spec, ordinal));
+  const names = memberNames(cluster.spec);
   const answers = await Promise.all(
     names.map(async (name) => {
       const pod = pods.find((candidate) => candidate.name === name && candidate.ready && !candidate.terminating);

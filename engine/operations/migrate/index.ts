@@ -1,5 +1,4 @@
-import type { Part, Planning } from "../../action";
-import { type KubeOperation, wantedCluster, withNewVolumes } from "../../action";
+import { type KubeOperation, type Part, type Planning, wantedCluster, withNewVolumes } from "../../action";
 import { isMigrated, refuse } from "../../cluster";
 import type { KubePorts } from "../../ports";
 import { changeSize, planSize, sizePlanStep } from "../resize";

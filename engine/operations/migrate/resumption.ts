@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../../config";
 import { Cluster, type KubeCluster, ordinalOf } from "../../cluster";
-import { claimNames, PEER_SCHEME } from "../../data";
+import { PEER_SCHEME, readClaims } from "../../data";
 import type { PlanStep } from "../../plan";
 import { type Member, tolerate } from "../../ports";
 
@@ -10,10 +10,8 @@ export const RESUME_STEP: PlanStep = { during: "migrate", kind: "resume" };
 
 /** A PVC is annotated from before its member's promotion until the member has left. */
 export async function hasVoted(cluster: KubeCluster): Promise<boolean> {
-  const claims = await Promise.all(
-    claimNames(cluster.spec).map((name) => cluster.get("v1", "PersistentVolumeClaim", name)),
-  );
-  return claims.some((claim) => claim?.metadata.annotations?.[PEER_SCHEME] !== undefined);
+  const claims = await readClaims(cluster, cluster.spec.replicas);
+  return claims.some(({ claim }) => claim.metadata.annotations?.[PEER_SCHEME] !== undefined);
 }
 
 /** Like `ordinalOf`, but also matches a learner that was registered before `clusterDomain` was corrected. */

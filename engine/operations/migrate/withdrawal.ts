@@ -11,8 +11,7 @@ import {
 import { markLeft } from "../../data";
 import { type ClusterHealth, HealthCheck, moveLeader, NO_SPACE, pickSuccessor, removeMember } from "../../members";
 import type { PlanStep } from "../../plan";
-import type { Member, MemberStatus } from "../../ports";
-import { type ConditionType, type LivePod, tolerate } from "../../ports";
+import { type ConditionType, type LivePod, type Member, type MemberStatus, tolerate } from "../../ports";
 import { hasVoted, ordinalInAnyDomain } from "./resumption";
 
 /** Longer than an election, or the restart of a member. */

@@ -1,6 +1,5 @@
 import { type EtcdSpec, keyName, memberName, withoutToken } from "../../../config";
-import type { Planning } from "../../action";
-import { type KubeOperation, type Part, withNewVolumes } from "../../action";
+import { type KubeOperation, type Part, type Planning, withNewVolumes } from "../../action";
 import { otherClassProblems } from "../../checks";
 import { type KubeObservation, namedOrdinal, type Replacement } from "../../cluster";
 import { hasOwnLabels, type MemberClaim, misplacedMembers, namesOf } from "../../data";

@@ -1,8 +1,7 @@
 import { withoutToken } from "../../../config";
 import { bootstrapIn, closedBootstrap, joiningBootstrap } from "../../../manifests";
 import { type HostsCluster, isRegisteredAt, namedOrdinal, type Replacement } from "../../cluster";
-import type { VolumeState } from "../../data";
-import { deleteData } from "../../data";
+import { deleteData, type VolumeState } from "../../data";
 import { type Members, notJoined, tryStop } from "../../members";
 import type { HostFacts, LivePod, Member } from "../../ports";
 import type { ReplacementState } from "./replacement-steps";

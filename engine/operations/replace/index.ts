@@ -1,5 +1,4 @@
-import type { Part, Planning } from "../../action";
-import { type Operation, type Running, withNewVolumes } from "../../action";
+import { type Operation, type Part, type Planning, type Running, withNewVolumes } from "../../action";
 import { spreadNotes } from "../../checks";
 import { type Observation, type Replacement, readReplacement } from "../../cluster";
 import { effectOf } from "../../plan";

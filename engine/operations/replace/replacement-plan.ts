@@ -2,6 +2,7 @@ import { type CodedProblem, type EtcdSpec, keyName, peerUrl, withoutToken } from
 import { PLAIN, peerScheme, stageOf } from "../../../manifests";
 import type { Part } from "../../action";
 import {
+  comingPod,
   hasKubernetes,
   isOnKubernetes,
   namedOrdinal,
@@ -16,7 +17,6 @@ import {
 import { claimName, hasLostData, isUnwanted, nextStorage, readClaim } from "../../data";
 import { createdAfter, memberAt, sourceIn } from "../../members";
 import type { PlanStep, ReplacementStep } from "../../plan";
-import type { LivePod } from "../../ports";
 import { type Case, changeLedger, withCalledOff } from "../../requests";
 import { readState, slotOf, withReplaced } from "./replacement";
 import { membershipProblem, silentProblem, unhealthyProblem, volumeProblem } from "./replacement-problems";
@@ -211,22 +211,12 @@ function notesFor({ cluster, pods }: Observation, replacement: Replacement, step
 /** The new member runs on the workload's current template, and is registered under the matching peer URL. */
 function afterReplacement(observation: Observation, replacement: Replacement): Observation {
   const { workload, cluster, pods, members = [], leader } = observation;
-  const { templateAnnotations: annotations, updateRevision: revision } = workload!;
   const ordinal = namedOrdinal(cluster.spec, replacement);
   const name = withoutToken(replacement.token);
-  const scheme = peerScheme(stageOf(annotations) ?? PLAIN);
+  const scheme = peerScheme(stageOf(workload!.templateAnnotations) ?? PLAIN);
   const urls = { peerUrls: [peerUrl(cluster.spec, ordinal, scheme)], clientUrls: [] };
   const others = members.filter((member) => ordinalOf(cluster.spec, member) !== ordinal);
-  const pod: LivePod = {
-    name,
-    uid: "",
-    ordinal,
-    annotations,
-    revision,
-    ready: true,
-    terminating: false,
-    ...createdAfter(pods),
-  };
+  const pod = { ...comingPod(cluster.spec, workload!, ordinal), ...createdAfter(pods) };
   const { leader: _, silence, blamed, ...rest } = observation;
   const isFurther = ordinal >= cluster.spec.replicas;
   return {

@@ -1,8 +1,8 @@
-import { type EtcdSpec, memberName } from "../../../config";
-import { type KubeObservation, ordinalOf } from "../../cluster";
+import type { EtcdSpec } from "../../../config";
+import { comingPod, type KubeObservation, ordinalOf } from "../../cluster";
 import { createdAfter } from "../../members";
 import type { SizeStep } from "../../plan";
-import type { LivePod, Member } from "../../ports";
+import type { Member } from "../../ports";
 import { allSteps } from "../../restarts";
 import { afterStep, nextSizeStep, type SizeState } from "./next-step";
 
@@ -12,14 +12,12 @@ export interface SizePlan {
   notes: string[];
 }
 
-export const NO_SIZE_PLAN: SizePlan = { steps: [], notes: [] };
-
 /** Plans the steps from the observed number of members to that of the spec. */
 export function planSize(
   { size, leader, pods }: Partial<Pick<KubeObservation, "size" | "leader" | "pods">>,
   spec: EtcdSpec,
 ): SizePlan {
-  if (!size) return NO_SIZE_PLAN;
+  if (!size) return { steps: [], notes: [] };
   const from: SizeState = { ...size, leader, candidates: pods };
   const { steps } = allSteps(from, (state) => nextSizeStep(state, spec), afterStep);
   return { steps, notes: notesFor(size.members, spec.replicas) };
@@ -37,10 +35,8 @@ export function afterResize(observation: KubeObservation, { steps }: SizePlan, s
 /** Adds the new members, because one of them may be the oldest by the time the leadership is transferred. */
 function withNewMembers(observation: KubeObservation): KubeObservation {
   const { cluster, workload, size, pods, members = [] } = observation;
-  const { templateAnnotations: annotations, updateRevision: revision } = workload!;
-  const running = { uid: "", revision, annotations, ready: true, terminating: false, ...createdAfter(pods) };
   const ordinals = [...Array(cluster.spec.replicas).keys()].slice(size!.members);
-  const added = ordinals.map((ordinal): LivePod => ({ name: memberName(cluster.spec, ordinal), ordinal, ...running }));
+  const added = ordinals.map((ordinal) => ({ ...comingPod(cluster.spec, workload!, ordinal), ...createdAfter(pods) }));
   const entries = added.map(({ name }): Member => ({ id: "", name, peerUrls: [], clientUrls: [], isLearner: false }));
   const others = members.filter((member) => !ordinals.includes(ordinalOf(cluster.spec, member) ?? -1));
   return { ...observation, pods: [...pods, ...added], members: [...others, ...entries] };

@@ -1,10 +1,9 @@
 import { type CodedProblem, codedProblem, memberName } from "../../../config";
 import { shutsOut } from "../../../manifests";
 import type { KubeOperation } from "../../action";
-import { type KubeObservation, MOST_MEMBERS, ordinalOf, watchingMemberProgress } from "../../cluster";
+import { comingPod, type KubeObservation, MOST_MEMBERS, ordinalOf, watchingMemberProgress } from "../../cluster";
 import { hasLeft, readClaims } from "../../data";
 import type { PlanStep } from "../../plan";
-import type { LivePod } from "../../ports";
 import { scale } from "../restore";
 
 interface Shortfall {
@@ -36,11 +35,7 @@ export const scaleBack: KubeOperation<Shortfall> = {
   async plan(planning, { replicas, ordinals, step }) {
     const { observation } = await planning.look();
     const workload = { ...observation.workload!, replicas };
-    const { updateRevision: revision, templateAnnotations: annotations } = workload;
-    const coming = ordinals.map((ordinal): LivePod => {
-      const name = memberName(planning.cluster.spec, ordinal);
-      return { name, uid: "", ordinal, revision, annotations, ready: true, terminating: false };
-    });
+    const coming = ordinals.map((ordinal) => comingPod(planning.cluster.spec, workload, ordinal));
     const pods = [...observation.pods.filter(({ ordinal }) => !ordinals.includes(ordinal)), ...coming];
     const size = { ...observation.size!, pods: replicas };
     return {

@@ -1,22 +1,20 @@
-import { describeProblem, isSnapshot, keyName, memberName, minorOf, versionInTag, withoutToken } from "../../../config";
+import { isSnapshot, keyName, memberName, minorOf, versionInTag, withoutToken } from "../../../config";
 import type { StoppedVolume } from "../../../manifests";
-import { type Cluster, FatalError } from "../../cluster";
+import type { Cluster, FatalError } from "../../cluster";
 import { claimName } from "../../data";
 import type { LiveWorkload } from "../../ports";
 import {
   comparePositions,
-  dataRequest,
   isPastReturn,
   type Ledger,
   type Position,
   type Restore,
-  requestProblem,
   type Staged,
   stampOf,
 } from "../../requests";
 import { imageOf } from "../../restarts";
 import { byAge, isBumped, isMajority, laterSource, unsaved, type WithData } from "./last-writes";
-import { insteadOf } from "./recovery-problems";
+import { insteadOf, restoreFailure } from "./recovery-problems";
 import { requireWorkload } from "./restore-workload";
 import { type Reading, readStopped } from "./stopped-volumes";
 import { firstOf } from "./survivors";
@@ -163,7 +161,11 @@ export class Clearance {
     const [newer] = unsaved(readings, isAhead || isUnsure ? own : copied);
     if (newer) {
       await this.of.record({}, { newest: newer.name });
-      throw this.failure(`${newer.name} has newer data than ${member}`, insteadOf(newer.name, this.of.ledger));
+      throw restoreFailure(
+        this.of.goal,
+        `${newer.name} has newer data than ${member}`,
+        insteadOf(newer.name, this.of.ledger),
+      );
     }
     if (isAhead || isUnsure) await this.of.copyAgain(own);
   }
@@ -174,7 +176,7 @@ export class Clearance {
     if (!source) return;
     if (!this.cluster.spec.backup) {
       const fix = `Set ${keyName("backup")}, so that the update can save them as a snapshot. ${this.site.givingUp(this.cluster, source)}`;
-      throw this.failure(`${source.name} has writes that the recovered data lacks`, fix);
+      throw restoreFailure(this.of.goal, `${source.name} has writes that the recovered data lacks`, fix);
     }
     const { saved, savedIn } = await this.snapshot(newest);
     await this.of.record({ saved, savedIn, holds: source.position, saveFrom: undefined });
@@ -191,12 +193,7 @@ export class Clearance {
   private unreadable(volume: StoppedVolume, reason: string): FatalError {
     const { site, cluster } = this;
     const rule = `${volume.name} may have writes that are not saved, but its ${cluster.platform.words.volume} cannot be read (${reason})`;
-    return this.failure(rule, `Bring it back. ${site.givingUp(cluster, volume)}`);
-  }
-
-  private failure(rule: string, fix: string): FatalError {
-    const problem = requestProblem(dataRequest(this.of.goal), { rule, fix });
-    return new FatalError("ETCD_RESTORE_FAILED", describeProblem(problem));
+    return restoreFailure(this.of.goal, rule, `Bring it back. ${site.givingUp(cluster, volume)}`);
   }
 }
 

@@ -8,8 +8,7 @@ import {
   recoveryClaimNames,
   withoutToken,
 } from "../../../config";
-import type { TrialSource } from "../../../manifests";
-import { closedBootstrap, PLAIN, peerScheme, stageOf, writeFlags } from "../../../manifests";
+import { closedBootstrap, PLAIN, peerScheme, stageOf, type TrialSource, writeFlags } from "../../../manifests";
 import {
   FatalError,
   type HostsCluster,

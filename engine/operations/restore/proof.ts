@@ -1,19 +1,11 @@
-import {
-  backupClaimName,
-  describeProblem,
-  type EtcdSpec,
-  isSnapshot,
-  keyName,
-  recoveryClaimNames,
-  withoutToken,
-} from "../../../config";
+import { backupClaimName, type EtcdSpec, isSnapshot, keyName, recoveryClaimNames, withoutToken } from "../../../config";
 import type { TrialSource } from "../../../manifests";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, failedStep, type Observation } from "../../cluster";
 import { isFailure } from "../../ports";
-import { changeLedger, dataRequest, type Ledger, positionOf, requestProblem, type Staged } from "../../requests";
+import { changeLedger, type Ledger, positionOf, type Staged } from "../../requests";
 import { isOfOtherCluster, restoreAccounts } from "../../users";
 import { makeFit } from "./fit";
-import { hasLeader, insteadOf } from "./recovery-problems";
+import { hasLeader, insteadOf, restoreFailure } from "./recovery-problems";
 import { isOnlyStaged, programOf, type RestoreState } from "./restore-state";
 import { readSurvivors } from "./survivors";
 import type { RestoreTarget, Survivor } from "./target";
@@ -60,7 +52,7 @@ export class Proof {
       return { staged, changes: [...alarms.map((alarm) => `disarmed its ${alarm} alarm`), ...users] };
     }).catch((error: Error) => {
       if (!(error instanceof UnusableData) || !this.named) throw error;
-      throw this.failure(error.message, `Name another member. ${this.site.givingUp(cluster, this.named)}`);
+      throw restoreFailure(this.goal, error.message, `Name another member. ${this.site.givingUp(cluster, this.named)}`);
     });
   }
 
@@ -124,7 +116,11 @@ export class Proof {
     // On a new volume, etcd creates an empty database before it finds that it cannot join.
     if (revision <= 1n && !named.publicStatus) throw new UnusableData(`the database of ${named.name} is empty`);
     if (staged && !isSnapshot(token) && BigInt(staged.revision) > revision)
-      throw this.failure(`${withoutToken(token)} had newer data than ${named.name}`, `Write ${token} again`);
+      throw restoreFailure(
+        this.goal,
+        `${withoutToken(token)} had newer data than ${named.name}`,
+        `Write ${token} again`,
+      );
   }
 
   /**
@@ -140,7 +136,11 @@ export class Proof {
         // The advice below discards data, and a connection failure says nothing about the volume.
         if (isFailure(error.cause, "unreached")) throw error;
         const rule = `${other.name} may have newer data, but its ${cluster.platform.words.volume} cannot be read (${message})`;
-        throw this.failure(rule, `Bring it back. ${this.site.givingUp(cluster, other)}. Then run the update again`);
+        throw restoreFailure(
+          this.goal,
+          rule,
+          `Bring it back. ${this.site.givingUp(cluster, other)}. Then run the update again`,
+        );
       });
       if (found === undefined || found <= BigInt(revision)) continue;
       await changeLedger(cluster, (ledger) => ({ ...ledger, newest: other.name }));
@@ -163,14 +163,7 @@ export class Proof {
   private newer({ name }: Survivor): FatalError {
     const member = withoutToken(this.goal);
     if (name === member)
-      return this.failure(`${name} has received writes since its data was copied`, "Run the update again");
-    return this.failure(`${name} has newer data than ${member}`, insteadOf(name, this.ledger));
-  }
-
-  private failure(rule: string, fix: string): FatalError {
-    return new FatalError(
-      "ETCD_RESTORE_FAILED",
-      describeProblem(requestProblem(dataRequest(this.goal), { rule, fix })),
-    );
+      return restoreFailure(this.goal, `${name} has received writes since its data was copied`, "Run the update again");
+    return restoreFailure(this.goal, `${name} has newer data than ${member}`, insteadOf(name, this.ledger));
   }
 }

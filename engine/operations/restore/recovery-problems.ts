@@ -1,7 +1,7 @@
-import { keyName, type RuleAndFix, withoutToken } from "../../../config";
-import { type Cluster, lastingProblem } from "../../cluster";
+import { describeProblem, keyName, type RuleAndFix, withoutToken } from "../../../config";
+import { type Cluster, FatalError, lastingProblem } from "../../cluster";
 import { tolerate } from "../../ports";
-import { dataRequest, type Ledger, unused } from "../../requests";
+import { dataRequest, type Ledger, requestProblem, unused } from "../../requests";
 import { compareData } from "./survivors";
 import type { Survivor } from "./target";
 
@@ -55,4 +55,8 @@ function anyOf(survivors: Survivor[]): string {
 /** Advice to name another member, with a value that has not been used yet. */
 export function insteadOf(member: string, ledger: Ledger): string {
   return `Write ${unused(dataRequest(member), ledger.entries).value} instead`;
+}
+
+export function restoreFailure(goal: string, rule: string, fix: string): FatalError {
+  return new FatalError("ETCD_RESTORE_FAILED", describeProblem(requestProblem(dataRequest(goal), { rule, fix })));
 }

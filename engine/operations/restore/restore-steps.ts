@@ -1,4 +1,4 @@
-import { type EtcdSpec, isSnapshot, memberName, withoutToken } from "../../../config";
+import { type EtcdSpec, isSnapshot, memberName, memberNames, withoutToken } from "../../../config";
 import { claimName } from "../../data";
 import type { PlanStep, RestoreStep } from "../../plan";
 import type { Restore } from "../../requests";
@@ -58,7 +58,7 @@ function membersOf(
   { restore, goal = "", first, claims, survivors }: RestoreState,
   spec: EtcdSpec,
 ): string[] {
-  const all = Array.from({ length: restore.members }, (_, ordinal) => memberName(spec, ordinal));
+  const all = memberNames({ ...spec, replicas: restore.members });
   switch (kind) {
     case "stop":
     case "resume":

@@ -1,4 +1,4 @@
-import { type EtcdSpec, memberName } from "../../../config";
+import { type EtcdSpec, memberNames } from "../../../config";
 import type { KubeObject } from "../../../manifests";
 import {
   awaitTemplate,
@@ -114,7 +114,7 @@ export class Reviver {
     const problem = await this.restartOutdated(pods, workload);
     await registerCutOff(cluster, pods);
     if (problem) return problem;
-    const names = [...Array(cluster.spec.replicas).keys()].map((ordinal) => memberName(cluster.spec, ordinal));
+    const names = memberNames(cluster.spec);
     const matters = (name: string, ordinal: number): boolean =>
       this.restarted.has(name) || absent.includes(ordinal) || pods.some((pod) => pod.name === name && isFailing(pod));
     const unready = unreadyPods(

@@ -1,4 +1,4 @@
-import { type CodedProblem, chosenFlags, type EtcdSpec, keyName, memberName } from "../../config";
+import { type CodedProblem, chosenFlags, codedProblem, type EtcdSpec, keyName, memberName } from "../../config";
 import { finalStage, type KubeObject, peerScheme } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { UNRECORDED_FLAGS } from "../upgrade";
@@ -147,13 +147,9 @@ function otherScheme(spec: EtcdSpec, claims: VolumeRecord[]): CodedProblem | und
   const wanted = peerScheme(finalStage(spec));
   const other = claims.find(({ scheme, ordinal }) => ordinal < spec.replicas && scheme && scheme !== wanted);
   if (!other) return undefined;
-  return {
-    code: "ETCD_OLD_VOLUMES_FOUND",
-    path: "etcd:tls",
-    value: spec.tls ? "set" : "absent",
-    rule: `${STILL_THERE} (${named(spec, [other])}), and their members know each other by ${other.scheme} URLs: with ${wanted} they would never find each other`,
-    fix: `Start the cluster ${other.scheme === "https" ? "with TLS as before" : "without TLS"} and change that once it is running, or delete the PersistentVolumeClaims and all data with them`,
-  };
+  const rule = `${STILL_THERE} (${named(spec, [other])}), and their members know each other by ${other.scheme} URLs: with ${wanted} they would never find each other`;
+  const fix = `Start the cluster ${other.scheme === "https" ? "with TLS as before" : "without TLS"} and change that once it is running, or delete the PersistentVolumeClaims and all data with them`;
+  return codedProblem("ETCD_OLD_VOLUMES_FOUND", "tls", spec.tls ? "set" : "absent", rule, fix);
 }
 
 /**
@@ -175,13 +171,9 @@ function otherSize(spec: EtcdSpec, all: VolumeRecord[]): CodedProblem | undefine
   if (isNoted ? was === replicas : was <= replicas) return undefined;
   const others = isNoted ? claims : claims.filter(({ ordinal }) => ordinal >= replicas);
   const size = isNoted ? `${was} member${was === 1 ? "" : "s"}` : `${was} members or more`;
-  return {
-    code: "ETCD_OLD_VOLUMES_FOUND",
-    path: "etcd:replicas",
-    value: replicas,
-    rule: `${STILL_THERE} (${named(spec, others)}), of ${size}: members without data would form a second cluster, or members with data would wait for members that do not exist`,
-    fix: `Set ${keyName("replicas")} to ${was}, or delete the PersistentVolumeClaims and all data with them`,
-  };
+  const rule = `${STILL_THERE} (${named(spec, others)}), of ${size}: members without data would form a second cluster, or members with data would wait for members that do not exist`;
+  const fix = `Set ${keyName("replicas")} to ${was}, or delete the PersistentVolumeClaims and all data with them`;
+  return codedProblem("ETCD_OLD_VOLUMES_FOUND", "replicas", replicas, rule, fix);
 }
 
 function otherCluster(spec: EtcdSpec, claims: VolumeRecord[]): CodedProblem | undefined {
@@ -189,13 +181,10 @@ function otherCluster(spec: EtcdSpec, claims: VolumeRecord[]): CodedProblem | un
   const [first] = marked;
   const others = marked.filter(({ cluster }) => cluster !== first?.cluster);
   if (!first || others.length === 0) return undefined;
-  return {
-    code: "ETCD_OLD_VOLUMES_FOUND",
-    path: "etcd:name",
-    value: spec.name,
-    rule: `the volumes are from different clusters: ${named(spec, others)} and ${first.name} do not belong together. Their members would form two clusters, or none`,
-    fix: "Restore the PersistentVolumeClaims of one cluster, or delete those of the cluster that you do not need, and its data with them",
-  };
+  const rule = `the volumes are from different clusters: ${named(spec, others)} and ${first.name} do not belong together. Their members would form two clusters, or none`;
+  const fix =
+    "Restore the PersistentVolumeClaims of one cluster, or delete those of the cluster that you do not need, and its data with them";
+  return codedProblem("ETCD_OLD_VOLUMES_FOUND", "name", spec.name, rule, fix);
 }
 
 /** The members without data would not start, and the others would have no quorum. */
@@ -203,13 +192,10 @@ function lostMajority(spec: EtcdSpec, claims: VolumeRecord[]): CodedProblem | un
   const { replicas } = spec;
   const marked = claims.some(({ members }) => members !== undefined);
   if (!marked || claims.length > replicas / 2) return undefined;
-  return {
-    code: "ETCD_DATA_LOST",
-    path: "etcd:replicas",
-    value: replicas,
-    rule: `of the ${replicas} volumes of a previous cluster, only ${claims.length} ${claims.length === 1 ? "exists" : "exist"} (${named(spec, claims)}): the members without data would be a majority, and do not start`,
-    fix: "Restore the missing PersistentVolumeClaims. If they are lost for good, docs/recovery.md (Most of the volumes are lost) starts the cluster from the remaining data",
-  };
+  const rule = `of the ${replicas} volumes of a previous cluster, only ${claims.length} ${claims.length === 1 ? "exists" : "exist"} (${named(spec, claims)}): the members without data would be a majority, and do not start`;
+  const fix =
+    "Restore the missing PersistentVolumeClaims. If they are lost for good, docs/recovery.md (Most of the volumes are lost) starts the cluster from the remaining data";
+  return codedProblem("ETCD_DATA_LOST", "replicas", replicas, rule, fix);
 }
 
 /** etcd does not start a new member on another member's data. */
@@ -222,11 +208,7 @@ function ofPreviousMembers(spec: EtcdSpec, claims: VolumeRecord[], pods: number)
     remove(`pvc ${claims.map(({ name }) => name).join(" ")}${users.length > 0 ? " --wait=false" : ""}`),
     ...(users.length > 0 ? [remove(`pod ${users.join(" ")}`)] : []),
   ];
-  return {
-    code: "ETCD_OLD_VOLUMES_FOUND",
-    path: "etcd:replicas",
-    value: spec.replicas,
-    rule: `${named(spec, claims)} ${claims.length === 1 ? "has" : "have"} the data of members that have left the cluster, and a new member cannot start with it`,
-    fix: `If you do not need this data any more, delete it (${commands.join(", then ")})`,
-  };
+  const rule = `${named(spec, claims)} ${claims.length === 1 ? "has" : "have"} the data of members that have left the cluster, and a new member cannot start with it`;
+  const fix = `If you do not need this data any more, delete it (${commands.join(", then ")})`;
+  return codedProblem("ETCD_OLD_VOLUMES_FOUND", "replicas", spec.replicas, rule, fix);
 }

@@ -1,5 +1,6 @@
 import {
   type CodedProblem,
+  codedProblem,
   type EtcdSpec,
   keyName,
   memberName,
@@ -34,15 +35,9 @@ export async function repairProblems(observation: Observation): Promise<CodedPro
   if (permissions) return [permissions];
   const signs = await memberSigns(observation);
   if (signs.length === 0) return [];
-  return [
-    {
-      code: "ETCD_TRUST_BROKEN",
-      path: "etcd:name",
-      value: spec.name,
-      rule: `members do not trust each other's certificates, but are not restarted with the missing CAs, because there is another problem: ${signs.join("; ")}`,
-      fix: "Fix that first, then run the update again",
-    },
-  ];
+  const rule = `members do not trust each other's certificates, but are not restarted with the missing CAs, because there is another problem: ${signs.join("; ")}`;
+  const fix = "Fix that first, then run the update again";
+  return [codedProblem("ETCD_TRUST_BROKEN", "name", spec.name, rule, fix)];
 }
 
 async function memberSigns(observation: Observation): Promise<string[]> {

@@ -1,5 +1,6 @@
 import {
   type CodedProblem,
+  codedProblem,
   type EtcdSpec,
   isNewerMinor,
   jumpProblem,
@@ -169,15 +170,9 @@ export function versionProblems({ version }: EtcdSpec, live: LiveVersions): Code
   const target = minorOf(version);
   const cluster = live.members.length > 0 ? expectedRelease(live, target) : target;
   if (Math.abs(minorsBetween(cluster, target)) <= 1) return [];
-  return [
-    {
-      code: "ETCD_VERSION_MISMATCH",
-      path: "etcd:version",
-      value: version,
-      rule: `must be at most one minor release away from the cluster's version, ${cluster}`,
-      fix: `Go to ${nextMinor(cluster, Math.sign(minorsBetween(cluster, target)))} first`,
-    },
-  ];
+  const rule = `must be at most one minor release away from the cluster's version, ${cluster}`;
+  const fix = `Go to ${nextMinor(cluster, Math.sign(minorsBetween(cluster, target)))} first`;
+  return [codedProblem("ETCD_VERSION_MISMATCH", "version", version, rule, fix)];
 }
 
 /**
@@ -186,15 +181,9 @@ export function versionProblems({ version }: EtcdSpec, live: LiveVersions): Code
  */
 export function silenceProblem({ version }: EtcdSpec, live: LiveVersions, from: string | undefined): CodedProblem[] {
   if (live.members.length > 0 || from === undefined || minorOf(from) === minorOf(version)) return [];
-  return [
-    {
-      code: "ETCD_NO_ANSWER",
-      path: "etcd:version",
-      value: version,
-      rule: `must not change the minor release of etcd while no member reports its version (${live.silent.join(", ") || "there are no members"})`,
-      fix: `Fix the members first, with ${keyName("version")} ${from}`,
-    },
-  ];
+  const rule = `must not change the minor release of etcd while no member reports its version (${live.silent.join(", ") || "there are no members"})`;
+  const fix = `Fix the members first, with ${keyName("version")} ${from}`;
+  return [codedProblem("ETCD_NO_ANSWER", "version", version, rule, fix)];
 }
 
 /** Preview notes on the consequences of a version change. */

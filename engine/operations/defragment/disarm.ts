@@ -1,4 +1,4 @@
-import { codedProblem, keyName, memberName, quotaOf } from "../../../config";
+import { codedProblem, keyName, memberNames, quotaOf } from "../../../config";
 import { type Operation, type Planning, wantedCluster } from "../../action";
 import { bytes } from "../../cluster";
 import { NO_SPACE } from "../../members";
@@ -43,7 +43,7 @@ export const disarm: Operation<{ attempt?: MaintenancePlan }> = {
   async run(running, { attempt }) {
     const state = await running.look();
     const cluster = wantedCluster(running.request, state);
-    const spared = Array.from({ length: cluster.spec.replicas }, (_, ordinal) => memberName(cluster.spec, ordinal));
+    const spared = memberNames(cluster.spec);
     await new Defragmentation(cluster, attempt?.task ?? { spared, disarms: true }, running.journal).run();
   },
 };

@@ -13,6 +13,7 @@ import {
   stampOf,
 } from "../../requests";
 import { imageOf } from "../../restarts";
+import { keptName } from "../snapshot";
 import { byAge, isBumped, isMajority, laterSource, unsaved, type WithData } from "./last-writes";
 import { insteadOf, restoreFailure } from "./recovery-problems";
 import { requireWorkload } from "./restore-workload";
@@ -184,8 +185,7 @@ export class Clearance {
 
   private async snapshot(sources: StoppedVolume[]): Promise<Saved> {
     const { site, cluster } = this;
-    const time = new Date(cluster.ports.clock.now()).toISOString().replace(/[-:]|\.\d+/g, "");
-    const name = `${cluster.spec.name}-${time}-before-restore.db`;
+    const name = keptName(cluster, "before-restore");
     cluster.ports.report.progress?.(`saving the last writes as ${name}`);
     return site.save(cluster, sources, name).finally(() => site.endTrial(cluster));
   }

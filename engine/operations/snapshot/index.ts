@@ -5,7 +5,7 @@ import { hasSnapshot, takeSnapshot } from "./take";
 export { awaitJob, HeldUp, readJob, removeJob, runJob } from "./job";
 export { failureOf } from "./job-outcome";
 export { type Exit, holdUp, isRunning, isScheduled, lastExit, ownPods } from "./job-pods";
-export { keepData } from "./take";
+export { keepData, keptName } from "./take";
 
 const STEP: PlanStep = { kind: "take-snapshot" };
 

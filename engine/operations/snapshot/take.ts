@@ -107,7 +107,7 @@ async function findSources({ cluster, leader }: Observation): Promise<string[]> 
   return (good ? [good] : groups).flatMap(pick);
 }
 
-function keptName({ ports, spec }: Cluster, suffix: string): string {
+export function keptName({ ports, spec }: Cluster, suffix: string): string {
   return `${spec.name}-${new Date(ports.clock.now()).toISOString().replace(/[-:]|\.\d+/g, "")}-${suffix}.db`;
 }
 

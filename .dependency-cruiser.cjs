@@ -1,6 +1,8 @@
 const engine = (...folders) => folders.map((folder) => `engine/${folder}`);
 const BASE = ["config", "manifests", "engine/cluster"];
 const FOR_ACTIONS = [...BASE, ...engine("x509", "data", "requests", "members", "restarts", "checks", "action")];
+/** All of the engine that providers and commands may use: one entry point, and the ports with their adapters. */
+const FOR_DRIVERS = engine("driver", "ports", "adapters");
 
 /** The folders of engine/operations, and the others that each may build on. */
 const OPERATIONS = {
@@ -77,20 +79,18 @@ const MAY_USE = {
     ...FOR_ACTIONS,
     ...engine("applications", "certificates", "sources", "tls", "hosts", "operations", "scheduling", "users"),
   ],
-  "engine/summary": ["config", "manifests", ...engine("cluster", "checks", "update", "users")],
   "engine/driver": [
-    ...BASE,
-    ...engine("certificates", "checks", "data", "hosts", "members", "operations/peers", "sources", "summary"),
-    ...engine("update", "users"),
+    ...FOR_ACTIONS,
+    ...engine("applications", "certificates", "hosts", "operations", "sources", "update", "users"),
   ],
   "engine/adapters": ["config", "manifests", "engine/x509", "engine/adoption"],
-  components: ["config", "manifests", "engine", "engine/adapters"],
+  components: ["config", "manifests", ...FOR_DRIVERS],
   "components/upgrade": ["config", "manifests", "components"],
   "components/state": ["config", "manifests"],
   "components/arguments": ["config", "manifests"],
   "components/options": ["config", "components/state", "components/arguments", "components/resources"],
   "components/certificates": ["config", "components/options", "components/arguments", "components/resources"],
-  "components/providers": ["config", "manifests", "engine", "components/state"],
+  "components/providers": ["config", "manifests", ...FOR_DRIVERS, "components/state"],
   "components/resources": ["config", "manifests", "components/state", "components/arguments", "components/providers"],
   "components/issuer": [
     "config",
@@ -121,10 +121,10 @@ const MAY_USE = {
   ],
   "commands/shared": ["config", "construct"],
   // Of components, only the types of the arguments.
-  construct: ["config", "manifests", "engine", "components"],
-  "commands/synth": ["config", "manifests", "engine", "construct", "commands/shared"],
-  "commands/update": ["config", "manifests", "engine", "construct", "commands/shared", "commands/synth"],
-  "commands/timeline": ["components", "commands/shared"],
+  construct: ["config", "manifests", "engine/driver", "components"],
+  "commands/synth": ["config", "manifests", "construct", "commands/shared"],
+  "commands/update": ["config", "manifests", ...FOR_DRIVERS, "construct", "commands/shared", "commands/synth"],
+  "commands/timeline": ["config", "components", "commands/shared"],
 };
 
 /** Folders that others enter by their index.ts alone. */
@@ -144,7 +144,6 @@ const DOORS = [
     "update",
     "users",
     "restarts",
-    "summary",
     "driver",
     "x509",
     ...Object.keys(OPERATIONS).map((name) => `operations/${name}`),

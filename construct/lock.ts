@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from "node:crypto";
 import { bootstrapName, type EtcdSpec } from "../config";
-import { type CertificateSecret, type Request, withDestructive } from "../engine";
+import { type CertificateSecret, type Request, withDestructive } from "../engine/driver";
 import { type KubeObject, renderBackupBinding, TLS_SETTINGS } from "../manifests";
 import { annotated, keptIfIrreplaceable, NOT_PRUNED } from "./appliers";
 import {

@@ -14,8 +14,7 @@ import {
   trustBundleName,
   withKeptQuota,
 } from "../config";
-import { limitProblems } from "../engine";
-import { finalStage, type KubeObject, openBootstrap } from "../manifests";
+import { finalStage, type KubeObject, limitProblems, openBootstrap } from "../manifests";
 import { validateKubernetesFields } from "./kubernetes-fields";
 import { isBootstrap, issuedSecrets, type Lock, markedObjects, newLock } from "./lock";
 import { LockFileError, missingLock, readLock, writeLock } from "./lock-file";

@@ -4,16 +4,8 @@ import { firstLock, forLock, type Lock, lockIdOf, withBootstrap, workloadOf } fr
 import { LockFileError } from "../../construct/lock-file";
 import { type LockedSource, sourceConfig, wantedConfig, withDefaultVersion } from "../../construct/locked-cluster";
 import { type FirstConfig, firstWorkload, outputsOf } from "../../construct/objects";
-import {
-  CALL_DEADLINE_MS,
-  contains,
-  deployedVersion,
-  type KubeCluster,
-  type LivePod,
-  type LiveWorkload,
-  markVolumes,
-  tolerate,
-} from "../../engine";
+import { CALL_DEADLINE_MS, contains, deployedVersion, type KubeCluster, markVolumes } from "../../engine/driver";
+import { type LivePod, type LiveWorkload, tolerate } from "../../engine/ports";
 import { closedBootstrap, type KubeObject, labels, stageOf, TEMPLATE_HASH } from "../../manifests";
 import { earlierRenderings } from "./earlier-configs";
 import type { UpdateRecord } from "./record";

@@ -1,14 +1,7 @@
 import { same } from "../../config";
 import { isBootstrap, LOCKED, type Lock, lockIdOf, markedObjects } from "../../construct/lock";
-import {
-  contains,
-  type KubePort,
-  type KubePorts,
-  REMOVABLE_KINDS,
-  type RemovableKind,
-  releaseIssuedSecret,
-  tolerate,
-} from "../../engine";
+import { contains, releaseIssuedSecret } from "../../engine/driver";
+import { type KubePort, type KubePorts, REMOVABLE_KINDS, type RemovableKind, tolerate } from "../../engine/ports";
 import { type KubeObject, objectKey } from "../../manifests";
 
 /** The kinds that members depend on. Users may leave the others out of their chart, or patch them away. */

@@ -1,5 +1,5 @@
 import { backupClaimName } from "../../config";
-import { DeadlineError, isUnbound, type KubeCluster } from "../../engine";
+import { DeadlineError, isUnbound, type KubeCluster } from "../../engine/driver";
 import { type KubeObject, objectKey, renderBackupBinding, renderBackupClaim } from "../../manifests";
 
 /*

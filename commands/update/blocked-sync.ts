@@ -1,5 +1,5 @@
 import { isBootstrap, LOCKED, type Lock, markedObjects } from "../../construct/lock";
-import { type KubeCluster, managersOf } from "../../engine";
+import { type KubeCluster, managersOf } from "../../engine/driver";
 import { type Bootstrap, closedMembers, objectKey } from "../../manifests";
 
 /*

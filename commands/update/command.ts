@@ -5,7 +5,7 @@ import { CDK8S_TERMS, ConfigError, durationSeconds, useTerms } from "../../confi
 import { LockFileError, readLock, writeLock } from "../../construct/lock-file";
 import type { LockedSource } from "../../construct/locked-cluster";
 import { stackTerms } from "../../construct/update-command";
-import { codeOf, failureText, Refusal } from "../../engine";
+import { codeOf, failureText, Refusal } from "../../engine/driver";
 import { exitCodeOf, readOptions, type Streams, UserError } from "../shared";
 import { stackSource } from "../synth/locked";
 import { connect } from "./connect";

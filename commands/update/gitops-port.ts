@@ -1,7 +1,8 @@
 import { type EtcdSpec, revocationsName, trustBundleName } from "../../config";
 import { annotated, NOT_PRUNED } from "../../construct/appliers";
 import { isBootstrap, type Lock, scaledWorkload, workloadOf } from "../../construct/lock";
-import { type ApplyOptions, type KubePort, labellingPort, overriding, readReplacement } from "../../engine";
+import { access, overriding, readReplacement } from "../../engine/driver";
+import type { ApplyOptions, KubePort } from "../../engine/ports";
 import {
   type Bootstrap,
   CLIENT_STAGE,
@@ -69,7 +70,7 @@ export function gitOpsPort(kube: KubePort, spec: EtcdSpec, locked: LockedObjects
     missingPermissions: (permissions) =>
       kube.missingPermissions(permissions.filter((permission) => isNeeded(permission, spec, locked.record.finished))),
   });
-  return labellingPort(port, spec);
+  return access.labellingPort(port, spec);
 }
 
 function bootstrapText(data: Bootstrap): string {

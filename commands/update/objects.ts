@@ -1,7 +1,7 @@
 import { type EtcdSpec, ownIssuerOf, revocationsName, same, trustBundleName } from "../../config";
 import { isBootstrap } from "../../construct/lock";
 import { networkObjects, outputsOf } from "../../construct/objects";
-import type { Applier } from "../../engine";
+import type { Applier } from "../../engine/driver";
 import {
   COMPONENT,
   type KubeObject,

@@ -1,5 +1,6 @@
 import { type EtcdSpec, same } from "../../config";
-import { type RbacPermission, restartPermissions } from "../../engine";
+import { restartPermissions } from "../../engine/driver";
+import type { RbacPermission } from "../../engine/ports";
 
 /** The resources that only the user's pipeline writes. docs/gitops.md lists them. */
 export const APPLIED = [

@@ -1,6 +1,7 @@
 import { type EtcdSpec, same } from "../../config";
 import { digestOf, forLock, type Lock, requestsOf } from "../../construct/lock";
-import { Cluster, contains, DeadlineError, FatalError, type KubeCluster, type KubePorts, tolerate } from "../../engine";
+import { Cluster, contains, DeadlineError, FatalError, type KubeCluster } from "../../engine/driver";
+import { type KubePorts, tolerate } from "../../engine/ports";
 import { type KubeObject, objectKey, withResets } from "../../manifests";
 import { deleteRemoved, unapplied } from "./applied";
 import { BLOCKED_SYNC, closeAhead, hasUnreadyMember } from "./blocked-sync";

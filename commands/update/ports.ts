@@ -1,7 +1,7 @@
 import type { Lock } from "../../construct/lock";
-import type { DriverPorts } from "../../engine";
+import type { access } from "../../engine/driver";
 
-export interface UpdatePorts extends DriverPorts {
+export interface UpdatePorts extends access.DriverPorts {
   /** The same ports with a fresh read cache, for one preview. */
   view?(): UpdatePorts;
 }

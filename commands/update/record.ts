@@ -2,7 +2,8 @@ import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import { assertReadable, FORMAT } from "../../config";
 import { NOT_PRUNED } from "../../construct/appliers";
 import type { Lock } from "../../construct/lock";
-import type { KubePort, LiveWorkload, Named, UpdateState } from "../../engine";
+import type { UpdateState } from "../../engine/driver";
+import type { KubePort, LiveWorkload, Named } from "../../engine/ports";
 import { DATA_SIZE, labels } from "../../manifests";
 
 /** The equivalent of Pulumi's state. It is kept in the cluster, so that reverting a commit does not affect it. */

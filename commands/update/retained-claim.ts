@@ -1,6 +1,7 @@
 import { backupClaimName, type EtcdSpec } from "../../config";
 import { forLock } from "../../construct/lock";
-import { contains, isUnbound, type KubeCluster, tolerate } from "../../engine";
+import { contains, isUnbound, type KubeCluster } from "../../engine/driver";
+import { tolerate } from "../../engine/ports";
 import { type KubeObject, labels, renderBackupClaim } from "../../manifests";
 
 /*

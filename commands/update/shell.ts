@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { LIMITS } from "../../config";
 import { type LockedSource, SOURCES_FILE } from "../../construct/locked-cluster";
-import { FatalError } from "../../engine";
+import { FatalError } from "../../engine/driver";
 import { readText, UserError } from "../shared";
 
 /** The user's `--apply` command. It gets the change description in an environment variable, never in the command text. */

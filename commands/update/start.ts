@@ -3,7 +3,8 @@ import { digestOf, issuedSecrets, type Lock, lockIdOf, withBootstrap, workloadOf
 import { LockFileError, missingLock } from "../../construct/lock-file";
 import { assertSameCluster, type LockedSource, wantedConfig } from "../../construct/locked-cluster";
 import { updateCommand } from "../../construct/update-command";
-import { Cluster, type KubeCluster, type KubePorts, type LiveWorkload } from "../../engine";
+import { Cluster, type KubeCluster } from "../../engine/driver";
+import type { KubePorts, LiveWorkload } from "../../engine/ports";
 import { type KubeObject, OWNER, objectKey } from "../../manifests";
 import { adopt, hasUnmarkedData, runs } from "./adoption";
 import { unapplied } from "./applied";

@@ -1,10 +1,11 @@
 import { createInterface } from "node:readline/promises";
 import { wrap } from "../../config";
-import { doneText, type PlanReport, type ReportPort, type StepReport } from "../../engine";
+import { type access, doneText } from "../../engine/driver";
+import type { ReportPort, StepReport } from "../../engine/ports";
 import { type Streams, UserError } from "../shared";
 
 /** Prints the plan and each step as a line, which suits both a terminal and the log of a CI job. */
-export class Terminal implements ReportPort, PlanReport {
+export class Terminal implements ReportPort, access.PlanReport {
   private readonly warned = new Set<string>();
   private last = "";
 

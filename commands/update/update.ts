@@ -3,20 +3,17 @@ import { digestOf, requestsOf } from "../../construct/lock";
 import { type LockedSource, wantedConfig } from "../../construct/locked-cluster";
 import {
   type AskedUpdate,
+  access,
   Cluster,
   FatalError,
   type Finish,
-  labellingPort,
-  mayOnlyRead,
   overriding,
   previewUpdate,
   rememberRequests,
   runUpdate,
   type UpdatePlan,
-  viewOf,
-  warnOfOtherUpdate,
   withLease,
-} from "../../engine";
+} from "../../engine/driver";
 import { markVolumesWithData } from "./adoption";
 import { GITOPS, gitOpsPort, type LockedObjects } from "./gitops-port";
 import { applierOf, objectLines } from "./objects";
@@ -53,8 +50,8 @@ export async function update(
   report.plan([`etcd cluster ${spec.namespace}/${spec.name} at ${operator.server}`]);
   for (const warning of warnings) report.warn(describeProblem(warning));
   const [hasOther, isReadOnly] = await Promise.all([
-    warnOfOtherUpdate(ports, spec),
-    isPreview && mayOnlyRead(ports, spec.namespace),
+    access.warnOfOtherUpdate(ports, spec),
+    isPreview && access.mayOnlyRead(ports, spec.namespace),
   ]);
   const isBehind = found.rewrite !== undefined || found.unapplied.length > 0 || found.isUnmarked || isUnfinished(found);
   if (isBehind) report.plan(catchUpLines(found));
@@ -87,7 +84,7 @@ async function showPlan(
   const lines = objectLines(spec, start.objects);
   const own = { lines, hasWork: lines.length > 0 || !same(start.lock.spec, spec) };
   const request = { ...asked, ...mode, state: start.record, isFirst: start.lock.serial === 0, own };
-  return previewUpdate({ ...forEngine(viewOf(ports), spec, reading), report }, request).finally(() => {
+  return previewUpdate({ ...forEngine(access.viewOf(ports), spec, reading), report }, request).finally(() => {
     for (const line of warnings) ports.report.warn(line);
   });
 }
@@ -149,15 +146,20 @@ function withPipeline<T>(
   start: Start,
   run: (guarded: UpdatePorts, pipeline: Pipeline) => Promise<T>,
 ): Promise<T> {
-  return withLease({ ...ports, kube: labellingPort(ports.kube, spec) }, spec, operator.holder, async (guarded) => {
-    if (!same(await readRecord(guarded.kube, spec), start.stored))
-      throw new FatalError(
-        "ETCD_UPDATE_LOCKED",
-        "another update has changed the cluster since this plan. Pull its commits, and run the update again",
-      );
-    if (!start.stored) await rememberRequests(new Cluster(guarded, spec), requestsOf(start.lock));
-    return run(guarded, new Pipeline(guarded, operator, spec, start));
-  });
+  return withLease(
+    { ...ports, kube: access.labellingPort(ports.kube, spec) },
+    spec,
+    operator.holder,
+    async (guarded) => {
+      if (!same(await readRecord(guarded.kube, spec), start.stored))
+        throw new FatalError(
+          "ETCD_UPDATE_LOCKED",
+          "another update has changed the cluster since this plan. Pull its commits, and run the update again",
+        );
+      if (!start.stored) await rememberRequests(new Cluster(guarded, spec), requestsOf(start.lock));
+      return run(guarded, new Pipeline(guarded, operator, spec, start));
+    },
+  );
 }
 
 function forEngine(ports: UpdatePorts, spec: EtcdSpec, locked: LockedObjects): UpdatePorts {

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { ConfigError, type ConfigProblem, type EtcdSpec, shapeProblems } from "../../config";
-import { limitProblems } from "../../engine";
+import { limitProblems } from "../../manifests";
 import type { LastSpec } from "./fixed-values";
 import { isDeferred, mapInput } from "./inputs";
 import { readingArgsOf } from "./run-error";

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { CodedError, type ConfigProblem, defaultQuota, type EtcdSpec, same, withoutCode } from "../../config";
 import { early, identity as engine, failureText, Refusal } from "../../engine/driver";
-import { ownerText } from "../../manifests";
+import { objectsOf, ownerText } from "../../manifests";
 import { CLUSTER_LOSS } from "../state/deletable-namespace";
 import { renamedText } from "../state/renamed";
 import { type ScriptEdition, scriptEdition } from "../upgrade/unrecorded";
@@ -90,7 +90,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
       ...route,
       ...facts,
       ...((await isReadOnly) && { readOnlyPreview: true }),
-      failedWrites: spec && (await findFailedWrites(ports, engine.objectsOf(spec), news, session)),
+      failedWrites: spec && (await findFailedWrites(ports, objectsOf(spec), news, session)),
     };
   },
 

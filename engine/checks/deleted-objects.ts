@@ -1,24 +1,6 @@
-import { type EtcdSpec, terms } from "../../config";
-import {
-  type KubeObject,
-  renderDisruptionBudget,
-  renderMemberServices,
-  renderNetworkPolicy,
-  renderPeerServices,
-  renderServices,
-} from "../../manifests";
+import { terms } from "../../config";
+import type { KubeObject } from "../../manifests";
 import type { KubePorts } from "../ports";
-
-/** The objects that Pulumi creates before the members, apart from those for TLS. */
-export function supportingObjectsOf(spec: EtcdSpec): KubeObject[] {
-  return [
-    ...renderServices(spec),
-    ...renderMemberServices(spec),
-    ...renderPeerServices(spec),
-    renderDisruptionBudget(spec),
-    ...renderNetworkPolicy(spec),
-  ];
-}
 
 /** Lists the Pulumi-managed objects that somebody has deleted, with the fix. Pulumi itself notices that only in a refresh. */
 export async function deletedObjects({ kube }: KubePorts, objects: KubeObject[]): Promise<string[]> {

@@ -1,22 +1,7 @@
-import type { AddedMetadata, CodedProblem, EtcdSpec } from "../../config";
-import {
-  fullName,
-  type KubeObject,
-  labels,
-  OWNER,
-  objectKey,
-  PATCH_FIELD_MANAGER,
-  pulumiId,
-  renderBackup,
-  renderBackupClaim,
-  renderCertificates,
-  renderMonitoring,
-  renderNamespace,
-  WORKLOAD_API_VERSION,
-} from "../../manifests";
+import type { AddedMetadata, CodedProblem } from "../../config";
+import { fullName, type KubeObject, OWNER, objectKey, PATCH_FIELD_MANAGER, pulumiId } from "../../manifests";
 import { managersOf, refuse } from "../cluster";
 import { type KubePorts, tolerate } from "../ports";
-import { supportingObjectsOf } from "./deleted-objects";
 import { MARK } from "./field-owners";
 import { at } from "./field-sets";
 import { foreignNamespace } from "./ownership";
@@ -58,21 +43,6 @@ export interface Search {
   before?: ExistingObjects | undefined;
   /** Whether the state lacks the component. */
   isNew: boolean;
-}
-
-/** All objects that Pulumi creates for a cluster, except the cluster's own issuer. The workload has only its metadata. */
-export function objectsOf(spec: EtcdSpec): KubeObject[] {
-  const { name, namespace, workload } = spec;
-  const metadata = { name, namespace, labels: labels(spec, "member"), annotations: { [OWNER]: "" } };
-  return [
-    ...(spec.createNamespace ? [renderNamespace(spec)] : []),
-    ...supportingObjectsOf(spec),
-    ...renderBackupClaim(spec),
-    ...renderCertificates(spec),
-    { apiVersion: WORKLOAD_API_VERSION[workload.kind], kind: workload.kind, metadata },
-    ...renderMonitoring(spec),
-    ...renderBackup(spec),
-  ];
 }
 
 /**

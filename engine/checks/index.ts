@@ -2,13 +2,12 @@ export { assertAuthentication, denialProblems } from "./authentication";
 export { backupNote, lastBackup } from "./backup";
 export { copyProblems, lowerQuotaProblems } from "./capacity";
 export { clockSkew, lateClockProblem } from "./clock-skew";
-export { deletedObjects, supportingObjectsOf } from "./deleted-objects";
+export { deletedObjects } from "./deleted-objects";
 export { dueSentence } from "./due";
 export {
   type ExistingObject,
   type ExistingObjects,
   findExisting,
-  objectsOf,
   type RecordedObjects,
 } from "./existing-objects";
 export { explainFailure } from "./explain";
@@ -18,7 +17,6 @@ export { keepForeignFields } from "./foreign-fields";
 export { assertServerIsNoUser } from "./gateway-user";
 export { assertHistoryKept, historyProblems } from "./history";
 export { issuerInUseProblems, type NamedIssuer } from "./issuer-users";
-export { checkFirstCas, checkLedgerSize, checkLimits, limitProblems } from "./limits";
 export { nearOutages } from "./near-outages";
 export { deniedConnections } from "./network-policies";
 export {

@@ -7,7 +7,13 @@ import { tolerate } from "../ports";
  * Throws `Refusal` if a CA signs for others, and the config must say whether they are admitted. The members decide
  * rather than the state, which may be lost. `previous`: the spec of the last update, if it is known.
  */
-export async function assertNoStrangers(cluster: KubeCluster, previous?: EtcdSpec): Promise<void> {
+export async function assertNoStrangers({
+  cluster,
+  previous,
+}: {
+  cluster: KubeCluster;
+  previous?: EtcdSpec;
+}): Promise<void> {
   const { spec } = cluster;
   if (!spec.tls) return;
   const [sharedCa, previousCa] = [sharedCaOf(spec.tls) ?? (await externalIssuer(cluster)), sharedCaOf(previous?.tls)];

@@ -2,14 +2,22 @@ import { CodedError, type EtcdSpec, headlessServiceName } from "../../config";
 import { renderServices } from "../../manifests";
 import { assertCorrectContext, deletedObjects, type RecordedObjects } from "../checks";
 import { Cluster, runningUpdate } from "../cluster";
+import type { PlanStep } from "../plan";
 import { type KubePort, type KubePorts, type Named, type Ports, tolerate } from "../ports";
-import type { PlanReport } from "../summary";
 import { type Labelling, labellingPort, readAhead, unprunedPort } from "../update";
 
 /* How a driver reaches a cluster. */
 
 export { mayOnlyRead } from "../checks";
 export { type Labelling, labellingPort, readOnlyPorts } from "../update";
+
+/** Where a preview prints. */
+export interface PlanReport {
+  /** `steps`: the steps that the lines describe. */
+  plan(lines: string[], steps?: PlanStep[]): void;
+  /** `afterwards`: the text that replaces the warning in the summary of an update. */
+  warn(line: string, afterwards?: string): void;
+}
 
 /** The ports that a driver supplies. */
 export type DriverPorts<P extends Ports = KubePorts> = P & { report: PlanReport };

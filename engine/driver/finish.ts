@@ -1,6 +1,6 @@
 import { CodedError, type EtcdSpec, same } from "../../config";
-import { finalStage } from "../../manifests";
-import { deletedObjects, lastBackup, supportingObjectsOf, type TrustOutputs, trustOutputs } from "../checks";
+import { finalStage, supportingObjectsOf } from "../../manifests";
+import { deletedObjects, lastBackup, type TrustOutputs, trustOutputs } from "../checks";
 import { Cluster, early, isOnKubernetes, type KubeCluster, type RevocationRecord, readRecord } from "../cluster";
 import { closeBootstrap, guardBootstrap, markVolumes, removeBackupAccount } from "../data";
 import { LEFT_ALARMS } from "../hosts";

@@ -4,7 +4,6 @@ import { awaitOwnIssuer } from "../checks";
 import { Cluster, early, markInstance, readBundle } from "../cluster";
 import { withLiveBackupClaim } from "../data";
 import type { KubePorts } from "../ports";
-import { printWarnings } from "../summary";
 import {
   extendTrust,
   idleFindings,
@@ -16,6 +15,7 @@ import {
   type TrustRequest,
 } from "../update";
 import type { DriverPorts } from "./access";
+import { printWarnings } from "./plan";
 import { awaitValidity } from "./validity";
 
 /* The first half of an update on Kubernetes, after which the members trust the new CA. */

@@ -1,5 +1,5 @@
 import { type EtcdSpec, same } from "../../config";
-import { fullName, OWNER } from "../../manifests";
+import { fullName, OWNER, objectsOf } from "../../manifests";
 import {
   assertOwner,
   assertOwnNamespace,
@@ -8,7 +8,6 @@ import {
   type ExistingObjects,
   findExisting,
   keepForeignFields,
-  objectsOf,
   otherOwners,
   type RecordedObjects,
   reclaimFields,
@@ -26,7 +25,7 @@ import { assertUnmoved, type Corrections, findCorrections, type Place, seededLin
 
 /* The start of an update on Kubernetes, before the driver writes any object. */
 
-export { ForeignOwner, isOurs, objectsOf } from "../checks";
+export { ForeignOwner, isOurs } from "../checks";
 
 /** What the driver stores from one update to the next. */
 export interface Facts extends Corrections {

@@ -2,7 +2,7 @@ import { type EtcdSpec, pathName } from "../../config";
 import { awaitPrerequisites, isNeededLater, missingPrerequisites } from "../checks";
 import { Cluster, DeadlineError, refuse } from "../cluster";
 import { ANY_FAILURE, type Ports, tolerate } from "../ports";
-import type { PlanReport } from "../summary";
+import type { PlanReport } from "./access";
 
 /* The hosts, issuers, Secrets and CRDs that the program itself may create. */
 

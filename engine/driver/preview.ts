@@ -12,8 +12,6 @@ import {
 import { claimSecret, secretsOf } from "../certificates";
 import { ownIssuerProblems } from "../checks";
 import { Cluster, early, type KubeCluster, refuse } from "../cluster";
-import { tolerate } from "../ports";
-import { type PlanSummary, reportUsers, reportUsersOfConfig, UNKNOWN_USER_STEPS } from "../summary";
 import {
   checkAtStart,
   findRebuild,
@@ -32,10 +30,11 @@ import { type DriverPorts, viewOf } from "./access";
 import * as firstHalf from "./first-half";
 import { previewSecondHalf, type SecondHalf } from "./halves";
 import { nearOutages, type Outage } from "./notice";
-import { reportPlan } from "./plan";
+import { type PlanSummary, reportPlan } from "./plan";
 import { renewalsOf } from "./renewals";
 import { previousOf, rebuilding, type WholeRequest } from "./state";
 import { reportStatus } from "./status";
+import * as users from "./users";
 import { hasWork } from "./work";
 
 interface PreviewRequest extends WholeRequest {
@@ -147,12 +146,13 @@ async function showUsers(
   whole: PlanSummary & { tokens: TokenWork | undefined },
 ): Promise<boolean> {
   const { ports, spec } = cluster;
-  if (isReadOnly && !reportUsersOfConfig(ports.report, finished, spec)) return false;
   const last = { spec: finished, secrets: passwords };
-  const found = isReadOnly ? undefined : await planAccounts(ports, spec, last).catch(tolerate("no-answer"));
-  if (!found) ports.report.plan([UNKNOWN_USER_STEPS]);
-  const listing = new Cluster({ ...ports, report: underHeading(ports.report, "Steps for users:") }, spec);
-  return !found || (await reportUsers(listing, found, { previous: finished, whole, isPreview: true })).length > 0;
+  const listing = { ...ports, report: underHeading(ports.report, "Steps for users:") };
+  const { plan = [] } = isReadOnly
+    ? users.assume(ports, spec, last)
+    : await users.check(listing, spec, last, { whole, isPreview: true });
+  if (plan === users.UNKNOWN_PLAN) ports.report.plan(plan);
+  return plan.length > 0;
 }
 
 /** Pulumi shows these lines below their resource. Without a heading, they would look like finished steps. */

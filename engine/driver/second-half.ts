@@ -6,7 +6,6 @@ import { withLiveMigration } from "../operations/migrate";
 import { recordedText } from "../plan";
 import type { KubePorts } from "../ports";
 import { readPodDefaults } from "../restarts";
-import type { PlanSummary } from "../summary";
 import {
   type Findings,
   joinHalves,
@@ -20,6 +19,7 @@ import {
   withoutMember,
 } from "../update";
 import type { DriverPorts } from "./access";
+import type { PlanSummary } from "./plan";
 import { reportPlan } from "./plan";
 import { type ComingRenewals, type LastCertificates, renewalsOf } from "./renewals";
 

@@ -2,14 +2,14 @@ import { type EtcdSpec, pathName } from "../../config";
 import { Cluster, Refusal } from "../cluster";
 import { recordedText } from "../plan";
 import { expected, type KubePorts } from "../ports";
-import { reportUsers, reportUsersOfConfig, UNKNOWN_USER_STEPS } from "../summary";
 import type { Findings, Preview } from "../update";
 import { accountStep, droppedUsers, planAccounts, type SecretVersions, settleAccounts } from "../users";
 import type { DriverPorts } from "./access";
+import { reportUsers, reportUsersOfConfig } from "./users-text";
 
 /* etcd's users and roles, at the end of an update. */
 
-export const UNKNOWN_PLAN: string[] = [UNKNOWN_USER_STEPS];
+export const UNKNOWN_PLAN: string[] = ["users: the steps are known when the members answer"];
 
 export interface Plan {
   /** The remaining steps. */

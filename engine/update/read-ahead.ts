@@ -1,5 +1,5 @@
 import { certificateName, ownCertificates, ownIssuerOf } from "../../config";
-import { CERT_MANAGER, renderIssuer } from "../../manifests";
+import { CERT_MANAGER, renderIssuer, supportingObjectsOf } from "../../manifests";
 import { readApplications } from "../applications";
 import { unusedSecrets } from "../certificates";
 import {
@@ -9,7 +9,6 @@ import {
   readCertificateLifetimes,
   readPolicy,
   spreadNotes,
-  supportingObjectsOf,
 } from "../checks";
 import {
   CALL_DEADLINE_MS,

@@ -1,7 +1,8 @@
 import "./world/hosts/commands";
 import "./world/quick";
 import type { EtcdSpec } from "../../config";
-import { type HostsRequest, previewHosts, previewTrust } from "../../engine";
+import type { HostsRequest } from "../../engine/hosts";
+import { previewHosts, previewTrust } from "../../engine/update";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "./world";
 import { HostsScenario } from "./world/hosts/scenario";
 import { preview } from "./world/program";

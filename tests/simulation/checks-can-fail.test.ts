@@ -1,6 +1,6 @@
 import "./world/quick";
 import { trustBundleName } from "../../config";
-import { Refusal } from "../../engine";
+import { Refusal } from "../../engine/cluster";
 import { Cluster } from "../../engine/cluster/cluster";
 import { Journal } from "../../engine/cluster/journal";
 import { observe } from "../../engine/cluster/observe";

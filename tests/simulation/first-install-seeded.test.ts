@@ -1,6 +1,6 @@
 import "./world/quick";
-import { clearLeftPlace } from "../../engine";
 import { findCorrections } from "../../engine/driver/corrections";
+import { clearLeftPlace } from "../../engine/operations/create";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "./world";
 import { MigratingStack } from "./world/migrating-stack";
 import { FIRST_MISTAKES } from "./world/mistakes";

@@ -1,6 +1,7 @@
 import "./world/quick";
 import * as fc from "fast-check";
-import { Cluster, Failure } from "../../engine";
+import { Cluster } from "../../engine/cluster";
+import { Failure } from "../../engine/ports";
 import { killEverywhere, plainSpec, Scenario } from "./world";
 import { FIRST_MISTAKES, MISTAKES } from "./world/mistakes";
 import { preview as previewOnly } from "./world/program";

@@ -3,7 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { parseSpec } from "../../config";
 import { readLock } from "../../construct/lock-file";
 import { renderLocked } from "../../construct/locked-cluster";
-import { failureText } from "../../engine";
+import { failureText } from "../../engine/driver";
 import { killEverywhere, Scenario } from "./world";
 import { BASE, GitOpsStory } from "./world/gitops";
 import { GITOPS_STRIDE } from "./world/killed";

@@ -2,7 +2,7 @@ import "./world/hosts/commands";
 import "./world/quick";
 import { randomBytes } from "node:crypto";
 import { LIMITS } from "../../config";
-import { failureText } from "../../engine";
+import { failureText } from "../../engine/driver";
 import { Scenario, tlsSpec } from "./world";
 import { GitOpsStory } from "./world/gitops";
 import { HostsScenario } from "./world/hosts/scenario";

@@ -1,7 +1,7 @@
 import "./world/hosts/commands";
 import "./world/quick";
 
-import { previewReadOnly, readOnlyPorts } from "../../engine";
+import { previewReadOnly, readOnlyPorts } from "../../engine/update";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "./world";
 import { GitOpsStory } from "./world/gitops";
 import { HostsScenario } from "./world/hosts/scenario";

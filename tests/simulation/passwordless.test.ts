@@ -1,5 +1,5 @@
 import "./world/quick";
-import { Refusal } from "../../engine";
+import { Refusal } from "../../engine/cluster";
 import { Scenario, tlsSpec } from "./world";
 import { CA_A } from "./world/client-story";
 import { GitOpsStory } from "./world/gitops";

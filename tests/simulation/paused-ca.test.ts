@@ -1,6 +1,6 @@
 import "./world/quick";
 import { heldSecretName } from "../../config";
-import { releaseTrustBundle } from "../../engine";
+import { releaseTrustBundle } from "../../engine/certificates";
 import { plainSpec } from "./world";
 import { CLIENT_CHANGES, ClientStory } from "./world/client-story";
 

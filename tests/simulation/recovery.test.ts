@@ -1,6 +1,6 @@
 import "./world/quick";
 import type { EtcdSpec } from "../../config";
-import { previewRollout, runRollout } from "../../engine";
+import { previewRollout, runRollout } from "../../engine/update";
 import { type Fault, killEverywhere, OWNER, plainSpec, Scenario, tlsSpec } from "./world";
 import { QUICK_STRIDE } from "./world/killed";
 import { searchVolumes } from "./world/search";

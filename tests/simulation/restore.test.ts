@@ -1,6 +1,6 @@
 import "./world/quick";
 import type { EtcdSpec } from "../../config";
-import { previewRollout } from "../../engine";
+import { previewRollout } from "../../engine/update";
 import { type Fault, killEverywhere, OWNER, ownCaSpec, plainSpec, Scenario, tlsSpec } from "./world";
 import { QUICK_STRIDE } from "./world/killed";
 import { searchVolumes } from "./world/search";

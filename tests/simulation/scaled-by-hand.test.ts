@@ -1,5 +1,5 @@
 import "./world/quick";
-import { previewRollout } from "../../engine";
+import { previewRollout } from "../../engine/update";
 import { type Edit, issuer, memory, Operator, RESTART } from "./advice/operator";
 import { printed } from "./world/failures";
 import { needMemory } from "./world/mistakes";

@@ -1,5 +1,5 @@
 import "./world/quick";
-import { previewRollout } from "../../engine";
+import { previewRollout } from "../../engine/update";
 import { killEverywhere, plainSpec } from "./world";
 import { CA_B } from "./world/client-story";
 import { Stack } from "./world/data";

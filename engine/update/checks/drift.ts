@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../../config";
-import { type KubeObject, objectKey, renderBackup } from "../../../manifests";
-import { backupNote, deletedObjects, supportingObjectsOf } from "../../checks";
+import { type KubeObject, objectKey, renderBackup, supportingObjectsOf } from "../../../manifests";
+import { backupNote, deletedObjects } from "../../checks";
 import type { KubeCluster } from "../../cluster";
 import { backupAccountDrift, bootstrapDrift, claimDrift } from "../../data";
 import type { KubePorts } from "../../ports";

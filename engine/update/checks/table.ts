@@ -1,14 +1,16 @@
-import { checkFirstCas, checkLedgerSize, checkLimits } from "../../checks";
+import { assertHistoryKept, assertNoStrangers, assertPermissions, assertSecuredFirst } from "../../checks";
 import { mentionFreeSpace } from "../../operations/defragment";
 import { checkOldMembers, mentionOldMembers } from "../../operations/migrate";
 import { mentionSparedClaims } from "../../operations/move";
 import { mentionSpread } from "../../operations/replace";
 import { whyNoNextPod, whyNoSpace } from "../../scheduling";
+import { assertGivenSecrets } from "../../sources";
 import { checkApplications, checkKeptKeys, mentionPause, warnOfEndingCa } from "../../tls";
 import { checkCertificates } from "./certificates";
 import { assertDiskSpace, checkDiskSpace } from "./disk-space";
 import { findDeleted, findDrift, findOldSnapshot } from "./drift";
 import * as hosts from "./hosts";
+import { checkFirstCas, checkLedgerSize, checkLimits } from "./limits";
 import { mentionCutOff, refuseScaledDown, warnInSecondHalf, warnWithoutQuorum } from "./lost-quorum";
 import * as members from "./members";
 import { AFTER_PLAN, BEFORE_PLAN } from "./moments";
@@ -23,12 +25,12 @@ import * as start from "./start";
  */
 export const CHECKS: Row[] = [
   onKubernetes(start.warnOfForeignClaims, "name known"),
-  onKubernetes(start.checkPermissions, "before first half"),
+  onKubernetes(({ cluster }) => assertPermissions(cluster), "before first half"),
   everywhere(checkLimits, "before any write", "before second half"),
-  onKubernetes(start.checkKeptHistory, "before any write"),
-  onKubernetes(start.checkExposure, "before any write"),
-  onKubernetes(start.checkStrangers, "before any write", "before first half"),
-  onKubernetes(start.checkGivenSecrets, "before first half"),
+  onKubernetes(({ cluster, isNew }) => assertHistoryKept(cluster, isNew), "before any write"),
+  onKubernetes(({ cluster }) => assertSecuredFirst(cluster), "before any write"),
+  onKubernetes(assertNoStrangers, "before any write", "before first half"),
+  onKubernetes(({ cluster, previous }) => assertGivenSecrets(cluster, previous), "before first half"),
   onKubernetes(start.checkNeededObjects, "before second half"),
   onKubernetes(checkLedgerSize, "before first half", "before second half"),
 

@@ -1,4 +1,7 @@
-import { Cluster, destroyHosts, type HostsPorts, verifyMembership } from "../../../engine";
+import { Cluster } from "../../../engine/cluster";
+import { destroyHosts } from "../../../engine/hosts";
+import type { HostsPorts } from "../../../engine/ports";
+import { verifyMembership } from "../../../engine/update";
 import { TestAuthority } from "../../integration/adapters/etcd/tls-material";
 import { HostsCluster } from "./cluster";
 import { handMadeUnit, setUpByHand } from "./hand-made";

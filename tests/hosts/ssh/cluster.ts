@@ -1,15 +1,9 @@
 import { hostSans, parseHosts } from "../../../config";
 import type { EtcdSpec, HostAccess } from "../../../config/types";
-import {
-  carryOutHosts,
-  type EarlierHosts,
-  type HostsPorts,
-  type HostsRequest,
-  type Outcome,
-  type Preview,
-  previewHosts,
-} from "../../../engine";
 import { openHosts } from "../../../engine/adapters/hosts";
+import type { HostsRequest } from "../../../engine/hosts";
+import type { HostsPorts } from "../../../engine/ports";
+import { carryOutHosts, type EarlierHosts, type Outcome, type Preview, previewHosts } from "../../../engine/update";
 import type { Leaf, TestAuthority } from "../../integration/adapters/etcd/tls-material";
 import { recordedRestartDifference } from "../../previewed-restarts";
 

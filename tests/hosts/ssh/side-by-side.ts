@@ -1,4 +1,6 @@
-import { Cluster, type HostsRequest, verifyMembership } from "../../../engine";
+import { Cluster } from "../../../engine/cluster";
+import type { HostsRequest } from "../../../engine/hosts";
+import { verifyMembership } from "../../../engine/update";
 import { type Leaf, TestAuthority } from "../../integration/adapters/etcd/tls-material";
 import { HostsCluster } from "./cluster";
 import { describeWithHosts, type TestHost, testHosts } from "./test-host";

@@ -1,7 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { get } from "node:https";
 import { dirname, join } from "node:path";
-import { Cluster, inspectMembership, Refusal, verifyMembership } from "../../../engine";
+import { Cluster, Refusal } from "../../../engine/cluster";
+import { inspectMembership, verifyMembership } from "../../../engine/update";
 import { findEtcd } from "../../integration/adapters/etcd/etcd-process";
 import { type Leaf, TestAuthority } from "../../integration/adapters/etcd/tls-material";
 import { HostsCluster } from "./cluster";

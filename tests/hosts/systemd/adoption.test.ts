@@ -1,6 +1,7 @@
 import { copyFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { Cluster, verifyMembership } from "../../../engine";
+import { Cluster } from "../../../engine/cluster";
+import { verifyMembership } from "../../../engine/update";
 import { findEtcd } from "../../integration/adapters/etcd/etcd-process";
 import { TestAuthority } from "../../integration/adapters/etcd/tls-material";
 import { HostsCluster } from "../ssh/cluster";

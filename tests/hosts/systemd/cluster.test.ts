@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { Cluster, verifyMembership } from "../../../engine";
+import { Cluster } from "../../../engine/cluster";
+import { verifyMembership } from "../../../engine/update";
 import { findEtcd } from "../../integration/adapters/etcd/etcd-process";
 import { type Leaf, TestAuthority } from "../../integration/adapters/etcd/tls-material";
 import { HostsCluster } from "../ssh/cluster";

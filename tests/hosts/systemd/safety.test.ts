@@ -1,4 +1,4 @@
-import { carryOutHosts } from "../../../engine";
+import { carryOutHosts } from "../../../engine/update";
 import { HostsCluster } from "../ssh/cluster";
 import { describeWithMachines, machines } from "./machine";
 

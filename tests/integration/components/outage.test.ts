@@ -7,7 +7,8 @@ import { membership } from "../../../components/providers";
 import { provider } from "../../../components/providers/base";
 import { portsFor } from "../../../components/providers/ports";
 import { fromWire, toWire } from "../../../components/state/wire";
-import { DeadlineError, expected } from "../../../engine";
+import { DeadlineError } from "../../../engine/cluster";
+import { expected } from "../../../engine/ports";
 import { tlsSpec } from "../../simulation/world";
 import { TestAuthority } from "../adapters/etcd/tls-material";
 

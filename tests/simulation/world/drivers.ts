@@ -1,5 +1,5 @@
 import { PULUMI_TERMS, parseHosts, parseSpec } from "../../../config";
-import { failureText } from "../../../engine";
+import { failureText } from "../../../engine/driver";
 import { BASE as COMMON, GitOpsStory } from "./gitops";
 import { HostsScenario } from "./hosts/scenario";
 import { authority, issue } from "./leaves";

@@ -1,4 +1,4 @@
-import { failureText } from "../../../engine";
+import { failureText } from "../../../engine/driver";
 import { EngineKilled } from "./faults";
 import type { Invariants } from "./invariants";
 

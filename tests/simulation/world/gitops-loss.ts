@@ -1,4 +1,4 @@
-import { failureText } from "../../../engine";
+import { failureText } from "../../../engine/driver";
 import { GitOpsStory } from "./gitops";
 
 export const PASSWORD = "hush";

@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../../config";
-import type { Ports } from "../../../engine";
 import { claimNames, PEER_SCHEME } from "../../../engine/data";
+import type { Ports } from "../../../engine/ports";
 import { EngineKilled } from "./faults";
 import { Deployment, DynamicState } from "./pulumi";
 import { Scenario } from "./scenario";

@@ -1,5 +1,5 @@
 import { certificateOf, type EtcdSpec, hoursOf, type LeafAlias, ownCertificates } from "../../../config";
-import type { SecretMaterial } from "../../../engine";
+import type { SecretMaterial } from "../../../engine/ports";
 import { authority, issue } from "./leaves";
 import type { Authority } from "./pki";
 import { renewedWithSameKey } from "./same-key";

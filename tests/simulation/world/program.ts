@@ -8,8 +8,9 @@ import {
   maintainsUsers,
   ownCertificates,
 } from "../../../config";
-import type { Ports, RestartRecord } from "../../../engine";
+import type { RestartRecord } from "../../../engine/cluster";
 import type { Cost } from "../../../engine/plan/cost";
+import type { Ports } from "../../../engine/ports";
 import {
   finalStage,
   fingerprint,

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { certificateOf, type EtcdSpec, type LeafAlias } from "../../../config";
-import { Refusal } from "../../../engine";
+import { Refusal } from "../../../engine/cluster";
 import { type Application, kindOf, SHAPES, type Shape } from "./application";
 import { covering, secretOf, troubleOf } from "./client-promise";
 import { CA_A, CA_B } from "./client-story";

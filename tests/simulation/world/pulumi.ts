@@ -2,7 +2,8 @@ import { provider, UNKNOWN } from "../../../components/providers/base";
 import { hostRollout } from "../../../components/providers/hosts";
 import { kubernetesProviders } from "../../../components/providers/kubernetes";
 import { fromWire, toWire } from "../../../components/state/wire";
-import { type Ports, Refusal } from "../../../engine";
+import { Refusal } from "../../../engine/cluster";
+import type { Ports } from "../../../engine/ports";
 import { frozen } from "./frozen";
 
 type Providers = ReturnType<typeof kubernetesProviders>;

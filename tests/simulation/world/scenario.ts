@@ -8,7 +8,8 @@ import {
   quantityValue,
   trustBundleName,
 } from "../../../config";
-import { DeadlineError, type Ports, Refusal } from "../../../engine";
+import { DeadlineError, Refusal } from "../../../engine/cluster";
+import type { Ports } from "../../../engine/ports";
 import { certificatesOf } from "../../../engine/x509/certificate";
 import {
   closedBootstrap,

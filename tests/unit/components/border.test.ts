@@ -3,8 +3,9 @@ import { assertSameCluster, WrongGuess } from "../../../components/providers/con
 import { lastRun } from "../../../components/providers/last-run";
 import { Command } from "../../../components/providers/session";
 import { toWire } from "../../../components/state/wire";
-import type { Ports } from "../../../engine";
-import { joinHalves, summarizePlan, summaryLines } from "../../../engine";
+import { summarizePlan, summaryLines } from "../../../engine/driver/plan";
+import type { Ports } from "../../../engine/ports";
+import { joinHalves } from "../../../engine/update";
 import { finalStage } from "../../../manifests";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../simulation/world";
 import { override } from "../../simulation/world/override";

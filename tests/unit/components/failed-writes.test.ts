@@ -5,9 +5,8 @@ import { changedByAdmission, noteFailedWrites } from "../../../components/resour
 import { stateIfReadable } from "../../../components/resources/own-state";
 import { recordedObjects } from "../../../components/resources/recorded-objects";
 import { parseIssuer, parseSpec } from "../../../config";
-import { objectsOf } from "../../../engine";
 import { Failure } from "../../../engine/ports";
-import { objectKey, renderOwnedIssuer } from "../../../manifests";
+import { objectKey, objectsOf, renderOwnedIssuer } from "../../../manifests";
 
 jest.mock("../../../components/resources/own-state", () => ({ stateIfReadable: jest.fn() }));
 

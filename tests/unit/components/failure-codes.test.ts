@@ -1,9 +1,10 @@
 import "../../simulation/world/quick";
 import { provider } from "../../../components/providers/base";
 import { ConfigError, problem } from "../../../config";
-import { Failure, Refusal } from "../../../engine";
 import { EtcdError } from "../../../engine/adapters/etcd/error";
 import { HostError, jointFailure } from "../../../engine/adapters/hosts/host-error";
+import { Refusal } from "../../../engine/cluster";
+import { Failure } from "../../../engine/ports";
 import { Scenario, tlsSpec } from "../../simulation/world";
 import { type Config, Stack, specOf } from "../../simulation/world/data/stack";
 import { printed } from "../../simulation/world/failures";

@@ -2,8 +2,7 @@ import { identity } from "../../../components/providers/identity";
 import { issuerSecret } from "../../../components/providers/issuer-secret";
 import { Command } from "../../../components/providers/session";
 import { parseIssuer, parseSpec } from "../../../config";
-import { objectsOf } from "../../../engine";
-import { objectKey, renderOwnedIssuer } from "../../../manifests";
+import { objectKey, objectsOf, renderOwnedIssuer } from "../../../manifests";
 
 const { spec } = parseSpec({ backup: { schedule: "@daily" } });
 const issuer = parseIssuer("shop", { namespace: "etcd" }).spec;

@@ -1,7 +1,7 @@
 import { certificateSecret, leafSecret, rollout, trustBundle } from "../../../components/providers";
 import { toWire } from "../../../components/state/wire";
 import { FORMAT, trustBundleName } from "../../../config";
-import type { Ports } from "../../../engine";
+import type { Ports } from "../../../engine/ports";
 import { OWNER, Scenario, tlsSpec } from "../../simulation/world";
 
 let ports: Ports;

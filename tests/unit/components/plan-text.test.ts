@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../../config";
 import { wrap, wrapWarning } from "../../../config";
-import { summarizePlan, summaryLines } from "../../../engine";
+import { summarizePlan, summaryLines } from "../../../engine/driver/plan";
 import { displayText } from "../../../engine/plan";
 import { plainSpec, Scenario, tlsSpec } from "../../simulation/world";
 import { up } from "../../simulation/world/program";

@@ -4,7 +4,7 @@ import { provider } from "../../../components/providers/base";
 import { endWithEngine } from "../../../components/providers/engine-connection";
 import { fromWire, toWire } from "../../../components/state/wire";
 import { FORMAT, parseSpec, same } from "../../../config";
-import { Refusal } from "../../../engine";
+import { Refusal } from "../../../engine/cluster";
 
 const TLS = { issuerRef: { kind: "ClusterIssuer", name: "ca-a" } };
 const spec = (raw: Record<string, unknown> = {}) => parseSpec({ tls: TLS, ...raw }).spec;

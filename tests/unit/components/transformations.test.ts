@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, EtcdIssuer } from "../../../components";
-import { labellingPort } from "../../../engine";
+import { labellingPort } from "../../../engine/update";
 
 jest.mock("../../../components/cluster/declared", () => ({ declareOnce: () => {} }));
 jest.setTimeout(30_000);

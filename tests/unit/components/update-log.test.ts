@@ -5,7 +5,8 @@ import { EngineReport } from "../../../components/providers/report";
 import { Command } from "../../../components/providers/session";
 import { componentOf, UpdateLog } from "../../../components/providers/update-log";
 import { toWire } from "../../../components/state/wire";
-import { dueSentence, printWarnings } from "../../../engine";
+import { dueSentence } from "../../../engine/checks";
+import { printWarnings } from "../../../engine/driver/plan";
 
 jest.mock("../../../components/providers/engine-log");
 beforeEach(() => log.mockClear());

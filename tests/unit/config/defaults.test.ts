@@ -11,8 +11,8 @@ import {
   withKeptQuota,
 } from "../../../config";
 import { firstObjects } from "../../../construct/objects";
-import { summarizePlan, summaryLines } from "../../../engine";
 import { keepPeers } from "../../../engine/driver/hosts-peers";
+import { summarizePlan, summaryLines } from "../../../engine/driver/plan";
 import { problemsOf } from "./problems-of";
 
 const specOf = (config) => parseSpec(config).spec;

@@ -1,4 +1,5 @@
-import { Cluster, verifyMembership } from "../../../../engine";
+import { Cluster } from "../../../../engine/cluster";
+import { verifyMembership } from "../../../../engine/update";
 import type { Known } from "../../../e2e/harness/known-options";
 import { Writer } from "../../ssh/writer";
 import type { Machine } from "../../systemd/machine";

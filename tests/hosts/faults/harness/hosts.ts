@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { parseHosts } from "../../../../config";
-import type { HostsRequest } from "../../../../engine";
+import type { HostsRequest } from "../../../../engine/hosts";
 import { assertKnown, type Known } from "../../../e2e/harness/known-options";
 import { findEtcd } from "../../../integration/adapters/etcd/etcd-process";
 import { type Leaf, TestAuthority } from "../../../integration/adapters/etcd/tls-material";

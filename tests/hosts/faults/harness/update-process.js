@@ -1,6 +1,7 @@
 // One update of hosts in a process of its own, which a test can kill. It needs the compiled package.
 // Reads an `UpdateJob` from standard input, and prints a line of JSON for each message.
-const { Cluster, carryOutHosts, previewHosts, verifyMembership } = require("../../../../dist/engine");
+const { Cluster } = require("../../../../dist/engine/cluster");
+const { carryOutHosts, previewHosts, verifyMembership } = require("../../../../dist/engine/update");
 const { openHosts } = require("../../../../dist/engine/adapters");
 const { displayText, recordedText } = require("../../../../dist/engine/plan");
 

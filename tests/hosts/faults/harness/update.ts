@@ -1,7 +1,8 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import type { HostsAccess } from "../../../../config/types";
-import type { EarlierHosts, HostsRequest } from "../../../../engine";
+import type { HostsRequest } from "../../../../engine/hosts";
+import type { EarlierHosts } from "../../../../engine/update";
 
 /** What the process of an update reads. */
 export interface UpdateJob {

@@ -1,5 +1,5 @@
-import type { RbacPermission } from "../../../../engine";
 import { KubeAdapter, Memory } from "../../../../engine/adapters";
+import type { RbacPermission } from "../../../../engine/ports";
 import { FakeApiServer, failure, type SeenRequest } from "./fake-api-server";
 
 const RULES = "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews";

@@ -1,13 +1,8 @@
 import { type EtcdSpec, parseHosts, peerUrl } from "../../../../config";
-import {
-  carryOutHosts,
-  DeadlineError,
-  type EarlierHosts,
-  type HandedLeaf,
-  type HostsRequest,
-  previewHosts,
-} from "../../../../engine";
 import * as ssh from "../../../../engine/adapters/hosts/ssh";
+import { DeadlineError } from "../../../../engine/cluster";
+import type { HandedLeaf, HostsRequest } from "../../../../engine/hosts";
+import { carryOutHosts, type EarlierHosts, previewHosts } from "../../../../engine/update";
 import { finalStage } from "../../../../manifests";
 import { recordedRestartDifference } from "../../../previewed-restarts";
 import { checkCode } from "../failures";

@@ -3,7 +3,7 @@ import { guardingMachines } from "../../../../components/providers/machines/guar
 import { markerOf } from "../../../../components/state/machines";
 import { toWire } from "../../../../components/state/wire";
 import { parseHosts } from "../../../../config";
-import { Failure } from "../../../../engine";
+import { Failure } from "../../../../engine/ports";
 
 export const urnOf = (name: string, type = "cloud:index:Thing"): string => `urn:pulumi:dev::shop::${type}::${name}`;
 const ROLLOUT = urnOf("etcd", "etcd:index:EtcdHosts$pulumi-nodejs:dynamic/etcd:HostRollout");

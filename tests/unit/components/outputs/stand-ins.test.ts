@@ -2,7 +2,7 @@ import { isBesideMembers, withSampleValues } from "../../../../components/argume
 import { commonPart, withLastValues } from "../../../../components/arguments/variants";
 import { isDeciding, issuesNothingNew, NOT_KNOWN, parseSpec } from "../../../../config";
 import { schemaOf, schemas } from "../../../../config/input";
-import { summarizePlan, summaryLines } from "../../../../engine";
+import { summarizePlan, summaryLines } from "../../../../engine/driver/plan";
 import { finalStage, renderWorkload } from "../../../../manifests";
 import { valueKeys } from "../../docs/effects/keys";
 import { filled } from "./holes";

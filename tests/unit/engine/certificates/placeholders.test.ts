@@ -1,10 +1,10 @@
 import type { EtcdSpec } from "../../../../config/types";
-import { previewRollout, runRollout } from "../../../../engine";
 import { releaseSecret } from "../../../../engine/certificates";
 import { unusedSecrets, writePlaceholders } from "../../../../engine/certificates/placeholders";
 import { Cluster } from "../../../../engine/cluster/cluster";
 import { observe } from "../../../../engine/cluster/observe";
 import type { Ports } from "../../../../engine/ports";
+import { previewRollout, runRollout } from "../../../../engine/update";
 import { OWNER, ownCaSpec, Scenario, tlsSpec } from "../../../simulation/world";
 
 const PLACEHOLDERS = ["db-client-own-cert", "db-peer-own-cert", "db-server-own-cert"];

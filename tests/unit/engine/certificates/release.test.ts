@@ -1,4 +1,4 @@
-import { claimSecret, releaseSecret, releaseTrustBundle } from "../../../../engine";
+import { claimSecret, releaseSecret, releaseTrustBundle } from "../../../../engine/certificates";
 import { platformPorts } from "../../../../engine/cluster";
 import type { KubeObject } from "../../../../manifests";
 import { plainSpec, Scenario, tlsSpec } from "../../../simulation/world";

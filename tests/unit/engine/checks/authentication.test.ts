@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../../../config";
-import { previewRollout, previewTrust, Refusal } from "../../../../engine";
-import { Cluster, observe } from "../../../../engine/cluster";
+import { Cluster, observe, Refusal } from "../../../../engine/cluster";
 import type { Ports } from "../../../../engine/ports";
+import { previewRollout, previewTrust } from "../../../../engine/update";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 import { override } from "../../../simulation/world/override";
 

@@ -1,5 +1,6 @@
 import type { EtcdSpec } from "../../../../config";
-import { Cluster, checkPrerequisites } from "../../../../engine";
+import { checkPrerequisites } from "../../../../engine/checks";
+import { Cluster } from "../../../../engine/cluster";
 import { plainSpec, Scenario } from "../../../simulation/world";
 import { preview, refresh } from "../../../simulation/world/program";
 

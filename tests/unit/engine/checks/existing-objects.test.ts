@@ -1,6 +1,7 @@
 import { parseSpec } from "../../../../config";
-import { Failure, findExisting, objectsOf } from "../../../../engine";
-import { fullName, OWNER, objectKey } from "../../../../manifests";
+import { findExisting } from "../../../../engine/checks";
+import { Failure } from "../../../../engine/ports";
+import { fullName, OWNER, objectKey, objectsOf } from "../../../../manifests";
 
 const { spec } = parseSpec({ namespace: "shop", tls: { issuerRef: { name: "ca" } }, backup: { schedule: "@daily" } });
 const wanted = objectsOf(spec);

@@ -1,4 +1,5 @@
-import { assertSecuredFirst, Cluster } from "../../../../engine";
+import { assertSecuredFirst } from "../../../../engine/checks";
+import { Cluster } from "../../../../engine/cluster";
 import { plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 
 const withClient = (client: object) => tlsSpec(1, { tls: { issuerRef: { name: "ca-a", kind: "Issuer" }, client } });

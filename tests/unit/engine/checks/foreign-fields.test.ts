@@ -1,7 +1,8 @@
 import { parseSpec } from "../../../../config";
-import { Failure, keepForeignFields, objectsOf } from "../../../../engine";
+import { keepForeignFields } from "../../../../engine/checks";
 import { keepingManagers } from "../../../../engine/checks/foreign-fields";
-import { fullName, objectKey, PLAIN, renderWorkload } from "../../../../manifests";
+import { Failure } from "../../../../engine/ports";
+import { fullName, objectKey, objectsOf, PLAIN, renderWorkload } from "../../../../manifests";
 
 const KEPT = "pulumi-etcd-from-kubectl";
 const { spec } = parseSpec({

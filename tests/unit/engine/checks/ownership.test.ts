@@ -1,5 +1,6 @@
-import { assertOwnNamespace, claimCluster, Refusal } from "../../../../engine";
+import { assertOwnNamespace, claimCluster } from "../../../../engine/checks";
 import { checkOwnership } from "../../../../engine/checks/ownership";
+import { Refusal } from "../../../../engine/cluster";
 import { OWNER, plainSpec, Scenario } from "../../../simulation/world";
 import { override } from "../../../simulation/world/override";
 

@@ -3,11 +3,13 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
 import { type EtcdSpec, parseSpec } from "../../../../config";
-import { checkPrerequisites, previewTrust, Refusal } from "../../../../engine";
+import { checkPrerequisites } from "../../../../engine/checks";
 import { MANIFEST, neededPermissions } from "../../../../engine/checks/permissions";
+import { Refusal } from "../../../../engine/cluster";
 import { Cluster } from "../../../../engine/cluster/cluster";
 import type { RbacPermission } from "../../../../engine/ports";
 import { repairPermissions } from "../../../../engine/repair/evidence";
+import { previewTrust } from "../../../../engine/update";
 import { givenSpec, OWNER, ownCaSpec, plainSpec, Scenario, tlsSpec, type World } from "../../../simulation/world";
 
 interface Manifest {

@@ -1,4 +1,5 @@
-import { Cluster, missingPrerequisites } from "../../../../engine";
+import { missingPrerequisites } from "../../../../engine/checks";
+import { Cluster } from "../../../../engine/cluster";
 import { plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 import { override } from "../../../simulation/world/override";
 import { preview } from "../../../simulation/world/program";

@@ -1,9 +1,10 @@
 import { type EtcdSpec, parseHosts, parseSpec } from "../../../../config";
-import { checkPrerequisites, issuersOf } from "../../../../engine";
+import { checkPrerequisites } from "../../../../engine/checks";
 import { checkOwnership } from "../../../../engine/checks/ownership";
 import { awaitPrerequisites, missingPrerequisites } from "../../../../engine/checks/prerequisites";
 import { Cluster } from "../../../../engine/cluster/cluster";
 import { Failure } from "../../../../engine/ports";
+import { issuersOf } from "../../../../engine/sources";
 import { OWNER, plainSpec, Scenario, tlsSpec, type World } from "../../../simulation/world";
 import { override } from "../../../simulation/world/override";
 

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { ConfigError, classify, type EtcdSpec, parseSpec } from "../../../../config";
-import { previewRollout } from "../../../../engine";
 import { checkReplacement, FIXED_FIELDS } from "../../../../engine/checks/replacement";
+import { previewRollout } from "../../../../engine/update";
 import { finalStage, renderWorkload } from "../../../../manifests";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 import { rawConfig } from "../../config/arbitraries";

@@ -1,4 +1,5 @@
-import { type Ports, previewRollout, runRollout } from "../../../../engine";
+import type { Ports } from "../../../../engine/ports";
+import { previewRollout, runRollout } from "../../../../engine/update";
 import { OWNER, Scenario, tlsSpec } from "../../../simulation/world";
 import { override } from "../../../simulation/world/override";
 

@@ -1,15 +1,9 @@
-import {
-  bootstrapDrift,
-  Cluster,
-  closeBootstrap,
-  forgetCluster,
-  guardBootstrap,
-  Refusal,
-  runRollout,
-} from "../../../../engine";
+import { Cluster, Refusal } from "../../../../engine/cluster";
+import { bootstrapDrift, closeBootstrap, forgetCluster, guardBootstrap } from "../../../../engine/data";
 import { beginBootstrap, keepClosed } from "../../../../engine/data/bootstrap";
 import { PEER_SCHEME } from "../../../../engine/data/volumes";
 import { Failure } from "../../../../engine/ports";
+import { runRollout } from "../../../../engine/update";
 import { closedBootstrap, finalStage, openBootstrap } from "../../../../manifests";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 import { Stack } from "../../../simulation/world/data";

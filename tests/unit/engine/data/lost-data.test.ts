@@ -1,10 +1,10 @@
 import { peerUrl } from "../../../../config";
-import { runRollout } from "../../../../engine";
 import { exitCause } from "../../../../engine/adapters/exit-reason";
 import { livePod } from "../../../../engine/adapters/kubernetes/pod";
 import { Cluster } from "../../../../engine/cluster/cluster";
 import { fixedByRestart, withAdvice } from "../../../../engine/data/lost-data";
 import { Failure, type LivePod, type Ports } from "../../../../engine/ports";
+import { runRollout } from "../../../../engine/update";
 import { closedBootstrap, joiningBootstrap } from "../../../../manifests";
 import { OWNER, plainSpec, Scenario } from "../../../simulation/world";
 import { override } from "../../../simulation/world/override";

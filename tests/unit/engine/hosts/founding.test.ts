@@ -1,5 +1,5 @@
 import { parseHosts } from "../../../../config";
-import { Cluster } from "../../../../engine";
+import { Cluster } from "../../../../engine/cluster";
 import { awaitFounding } from "../../../../engine/hosts";
 
 const { spec } = parseHosts({ hosts: [0, 1].map((n) => ({ name: `db-${n}`, address: `10.0.0.1${n}` })) });

@@ -1,6 +1,8 @@
 import "../../../simulation/world/quick";
 import { type EtcdSpec, parseSpec, withDefaultQuota } from "../../../../config";
-import { assertHistoryKept, Cluster, keptQuota } from "../../../../engine";
+import { assertHistoryKept } from "../../../../engine/checks";
+import { Cluster } from "../../../../engine/cluster";
+import { keptQuota } from "../../../../engine/operations/create";
 import { plainSpec, Scenario } from "../../../simulation/world";
 
 const sized = (size: string, quota?: string): EtcdSpec =>

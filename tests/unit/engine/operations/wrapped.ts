@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../../../config";
-import type { Ports } from "../../../../engine";
+import type { Ports } from "../../../../engine/ports";
 import { type Scenario, up } from "../../../simulation/world";
 import { override } from "../../../simulation/world/override";
 import type { UpdateResult } from "../../../simulation/world/program";

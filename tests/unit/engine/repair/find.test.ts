@@ -1,10 +1,10 @@
-import { previewTrust } from "../../../../engine";
 import { Cluster } from "../../../../engine/cluster/cluster";
 import { Journal } from "../../../../engine/cluster/journal";
 import { observe } from "../../../../engine/cluster/observe";
 import type { LivePod, Ports } from "../../../../engine/ports";
 import { type Finding, findRepair, type Repair } from "../../../../engine/repair/find";
 import { findBrokenTrust, repairTrust, setBundle } from "../../../../engine/tls";
+import { previewTrust } from "../../../../engine/update";
 import { Execution } from "../../../../engine/update/execution";
 import { TRUST_REVISION } from "../../../../manifests";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";

@@ -1,6 +1,6 @@
-import { type Ports, previewRollout, verifyMembership } from "../../../../engine";
 import { Cluster } from "../../../../engine/cluster/cluster";
-import { Failure } from "../../../../engine/ports";
+import { Failure, type Ports } from "../../../../engine/ports";
+import { previewRollout, verifyMembership } from "../../../../engine/update";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 
 const tls = tlsSpec(3);

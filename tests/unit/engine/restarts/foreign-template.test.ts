@@ -1,6 +1,7 @@
-import { otherOwners, verifyMembership } from "../../../../engine";
+import { otherOwners } from "../../../../engine/checks";
 import { Cluster } from "../../../../engine/cluster";
 import { FollowedTemplate } from "../../../../engine/restarts/followed-template";
+import { verifyMembership } from "../../../../engine/update";
 import { ALL, issuer, memory, Operator, RESTART } from "../../../simulation/advice/operator";
 import { needMemory } from "../../../simulation/world/mistakes";
 

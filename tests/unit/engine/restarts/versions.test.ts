@@ -1,7 +1,6 @@
 import type { EtcdSpec } from "../../../../config";
-import { extendTrust, type Ports, previewRollout, previewTrust, runRollout } from "../../../../engine";
 import { recordedText } from "../../../../engine/plan";
-import type { MemberVersions } from "../../../../engine/ports";
+import type { MemberVersions, Ports } from "../../../../engine/ports";
 import {
   type LiveVersions,
   planVersions,
@@ -9,6 +8,7 @@ import {
   versionNotes,
   versionProblems,
 } from "../../../../engine/restarts/versions";
+import { extendTrust, previewRollout, previewTrust, runRollout } from "../../../../engine/update";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 
 const of = (version: string) => plainSpec(3, { version });

@@ -1,6 +1,6 @@
 import { describeProblem, parseSpec } from "../../../../config";
-import { Cluster } from "../../../../engine";
 import { KubeError } from "../../../../engine/adapters/kubernetes/error";
+import { Cluster } from "../../../../engine/cluster";
 import { findRestartProblems } from "../../../../engine/scheduling";
 
 export const HOST = "kubernetes.io/hostname";

@@ -1,4 +1,5 @@
-import { Cluster, readCertificateLifetimes, trustExpiryNote, trustOutputs } from "../../../../engine";
+import { readCertificateLifetimes, trustExpiryNote, trustOutputs } from "../../../../engine/checks";
+import { Cluster } from "../../../../engine/cluster";
 import { ANY_NAME, Scenario, tlsSpec } from "../../../simulation/world";
 
 const DAY = 86_400_000;

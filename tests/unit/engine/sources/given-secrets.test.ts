@@ -1,7 +1,7 @@
 import { memberHost } from "../../../../config";
-import { previewTrust } from "../../../../engine";
 import { Cluster } from "../../../../engine/cluster/cluster";
 import { checkGivenSecrets, copyGiven, readGiven, wantedCopy } from "../../../../engine/sources/given-secrets";
+import { previewTrust } from "../../../../engine/update";
 import { givenSpec, giveSecret, OWNER, Scenario, tlsSpec } from "../../../simulation/world";
 import { authority } from "../../../simulation/world/leaves";
 import { Authority, type IssueOptions } from "../../../simulation/world/pki";

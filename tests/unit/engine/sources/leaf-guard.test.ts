@@ -1,5 +1,5 @@
 import { certificateName } from "../../../../config";
-import { runRollout } from "../../../../engine";
+import { runRollout } from "../../../../engine/update";
 import { ANY_NAME, Scenario, tlsSpec } from "../../../simulation/world";
 import { authority } from "../../../simulation/world/leaves";
 import { OWNER } from "../../../simulation/world/program";

@@ -1,9 +1,10 @@
 import "../../../simulation/world/hosts/commands";
 import type { EtcdSpec } from "../../../../config";
-import { extendTrust, type HostsRequest, previewHosts, previewTrust } from "../../../../engine";
 import { nodeTls } from "../../../../engine/adapters";
 import { rootWarnings } from "../../../../engine/certificates";
+import type { HostsRequest } from "../../../../engine/hosts";
 import type { TlsPort } from "../../../../engine/ports";
+import { extendTrust, previewHosts, previewTrust } from "../../../../engine/update";
 import { givenSpec, OWNER, Scenario, tlsSpec } from "../../../simulation/world";
 import { HostsScenario } from "../../../simulation/world/hosts/scenario";
 import { Authority, type IssueOptions } from "../../../simulation/world/pki";

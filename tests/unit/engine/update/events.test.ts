@@ -1,5 +1,7 @@
 import type { EtcdSpec } from "../../../../config";
-import { type Ports, Refusal, runRollout } from "../../../../engine";
+import { Refusal } from "../../../../engine/cluster";
+import type { Ports } from "../../../../engine/ports";
+import { runRollout } from "../../../../engine/update";
 import { plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 import { up } from "../../../simulation/world/program";
 

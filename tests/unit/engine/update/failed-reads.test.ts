@@ -1,5 +1,5 @@
 import "../../../simulation/world/quick";
-import { Failure, type KubePorts } from "../../../../engine";
+import { Failure, type KubePorts } from "../../../../engine/ports";
 import { plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 import { preview, up } from "../../../simulation/world/program";
 

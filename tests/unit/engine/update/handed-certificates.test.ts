@@ -1,5 +1,6 @@
 import { hostSans, parseHosts } from "../../../../config";
-import { carryOutHosts, type HostsPorts, previewHosts } from "../../../../engine";
+import type { HostsPorts } from "../../../../engine/ports";
+import { carryOutHosts, previewHosts } from "../../../../engine/update";
 import { Authority, type IssueOptions } from "../../../simulation/world/pki";
 
 const members = [{ name: "etcd-0", address: "10.0.0.10" }];

@@ -1,6 +1,7 @@
 import type { EtcdSpec } from "../../../../config";
-import { type Ports, previewRollout, Refusal, runRollout } from "../../../../engine";
-import { Failure } from "../../../../engine/ports";
+import { Refusal } from "../../../../engine/cluster";
+import { Failure, type Ports } from "../../../../engine/ports";
+import { previewRollout, runRollout } from "../../../../engine/update";
 import { OWNER, plainSpec, Scenario, tlsSpec, up } from "../../../simulation/world";
 
 const plain = plainSpec(3);

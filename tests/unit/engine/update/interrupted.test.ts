@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../../../config";
-import { previewRollout, previewTrust, runRollout } from "../../../../engine";
+import { previewRollout, previewTrust, runRollout } from "../../../../engine/update";
 import { EngineKilled, OWNER, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 
 const SWEEP = "delete the throwaway certificate that an interrupted update left behind";

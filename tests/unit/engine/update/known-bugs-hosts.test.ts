@@ -1,5 +1,6 @@
 import "../../../simulation/world/hosts/commands";
-import { Cluster, warnOfKnownBugs } from "../../../../engine";
+import { Cluster } from "../../../../engine/cluster";
+import { warnOfKnownBugs } from "../../../../engine/update";
 import { overriding } from "../../../../engine/update/overriding";
 import { HostsScenario } from "../../../simulation/world/hosts/scenario";
 

@@ -1,4 +1,6 @@
-import { Cluster, Failure, type Ports, warnOfKnownBugs } from "../../../../engine";
+import { Cluster } from "../../../../engine/cluster";
+import { Failure, type Ports } from "../../../../engine/ports";
+import { warnOfKnownBugs } from "../../../../engine/update";
 import { overriding } from "../../../../engine/update/overriding";
 import { plainSpec, Scenario } from "../../../simulation/world";
 import { preview } from "../../../simulation/world/program";

@@ -1,4 +1,4 @@
-import { labellingPort } from "../../../../engine";
+import { labellingPort } from "../../../../engine/update";
 import { ownCaSpec } from "../../../simulation/world";
 
 const own = (team: string) => ({ labels: { team } });

@@ -1,7 +1,8 @@
 import "../../../simulation/world/quick";
 import "../../../simulation/world/hosts/commands";
 import { certificateOf, type EtcdSpec, parseHosts } from "../../../../config";
-import { type HostsRequest, previewHosts } from "../../../../engine";
+import type { HostsRequest } from "../../../../engine/hosts";
+import { previewHosts } from "../../../../engine/update";
 import type { KubeObject } from "../../../../manifests";
 import { givenSpec, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 import { provideSecrets } from "../../../simulation/world/given";

@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../../../config";
-import { Cluster, readBundle } from "../../../../engine";
+import { Cluster, readBundle } from "../../../../engine/cluster";
 import { Scenario, tlsSpec } from "../../../simulation/world";
 import { accepts } from "../../../simulation/world/leaves";
 import { Authority } from "../../../simulation/world/pki";

@@ -1,4 +1,4 @@
-import { previewRollout } from "../../../../engine";
+import { previewRollout } from "../../../../engine/update";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 
 describe("if an old config has no TLS but the cluster does, the preview shows that the update removes TLS", () => {

@@ -1,5 +1,5 @@
 import "../../../simulation/world/quick";
-import { Refusal } from "../../../../engine";
+import { Refusal } from "../../../../engine/cluster";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 import { needMemory } from "../../../simulation/world/mistakes";
 import { Deployment } from "../../../simulation/world/pulumi";

@@ -1,10 +1,11 @@
 import { bundleCopyName, certificateName, type EtcdSpec, trustBundleName } from "../../../../config";
-import { extendTrust, type Ports, previewRollout, previewTrust, runRollout } from "../../../../engine";
 import { Cluster } from "../../../../engine/cluster/cluster";
 import { observe } from "../../../../engine/cluster/observe";
 import { FatalError } from "../../../../engine/cluster/wait";
+import type { Ports } from "../../../../engine/ports";
 import { hashOf, renderStage } from "../../../../engine/restarts/render";
 import { issuersOf } from "../../../../engine/sources/issuers";
+import { extendTrust, previewRollout, previewTrust, runRollout } from "../../../../engine/update";
 import { BRIDGE, PLAIN, renderWorkload, TLS } from "../../../../manifests";
 import { givenSpec, OWNER, ownCaSpec, plainSpec, Scenario, tlsSpec, up } from "../../../simulation/world";
 import { authority } from "../../../simulation/world/leaves";

@@ -1,4 +1,6 @@
-import { Cluster, inspectMembership, type Ports } from "../../../../engine";
+import { Cluster } from "../../../../engine/cluster";
+import type { Ports } from "../../../../engine/ports";
+import { inspectMembership } from "../../../../engine/update";
 import { TEMPLATE_HASH } from "../../../../manifests";
 import { Scenario, tlsSpec } from "../../../simulation/world";
 import { override } from "../../../simulation/world/override";

@@ -1,6 +1,6 @@
-import type { MemberStorage } from "../../../../../engine";
 import { bytes } from "../../../../../engine/cluster";
 import { storageNotes } from "../../../../../engine/operations/defragment";
+import type { MemberStorage } from "../../../../../engine/ports";
 
 const MIB = 1024 ** 2;
 const GIB = 1024 * MIB;

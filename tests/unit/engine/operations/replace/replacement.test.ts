@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../../../../config";
-import { previewRollout } from "../../../../../engine";
 import { replacementSteps } from "../../../../../engine/operations/replace/replacement-steps";
 import { recordedText } from "../../../../../engine/plan";
+import { previewRollout } from "../../../../../engine/update";
 import { EngineKilled, OWNER, plainSpec, Scenario } from "../../../../simulation/world";
 
 const asking = (replace: string, more: Record<string, unknown> = {}, replicas = 3) =>

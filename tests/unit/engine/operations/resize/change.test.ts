@@ -1,4 +1,4 @@
-import { previewRollout, runRollout } from "../../../../../engine";
+import { previewRollout, runRollout } from "../../../../../engine/update";
 import { EngineKilled, OWNER, plainSpec, Scenario, tlsSpec } from "../../../../simulation/world";
 
 const spec = (replicas: number) => plainSpec(replicas, { rollout: { stepTimeout: "60s" } });

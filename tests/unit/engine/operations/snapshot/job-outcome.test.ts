@@ -1,5 +1,5 @@
-import { Cluster } from "../../../../../engine";
 import { listed } from "../../../../../engine/adapters/kubernetes/listed";
+import { Cluster } from "../../../../../engine/cluster";
 import { isDone, runJob } from "../../../../../engine/operations/snapshot/job";
 import { isRunning, lastExit, ownPods } from "../../../../../engine/operations/snapshot/job-pods";
 import { PLAIN, probeJob, renderWorkload, renderWriteJob } from "../../../../../manifests";

@@ -13,9 +13,7 @@ import {
   stepsAfter,
   stillUsedProblems,
 } from "../users";
-import type { PlanReport } from "./plan-report";
-
-export const UNKNOWN_USER_STEPS = "users: the steps are known when the members answer";
+import type { PlanReport } from "./access";
 
 const LOCK =
   "from then on, etcd refuses clients without a user; if clients present certificates, the common name is the user";

@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
-import { ANY_FAILURE, expected, type Named, PLAIN_READS, type Ports, tolerate } from "../ports";
+import { ANY_FAILURE, expected, Failure, type Named, PLAIN_READS, type Ports, tolerate } from "../ports";
 import { leaseName, platformPorts } from "./platform-ports";
 import { FatalError, failedStep, waitFor } from "./wait";
 
@@ -166,7 +166,7 @@ function guard<P extends Ports>(ports: P, lease: Lease): P {
   const current = Object.entries(ports).filter(([name]) => name in PLAIN_READS);
   const all = current.map(([name, port]) => [
     name,
-    guarded(port, PLAIN_READS[name as keyof typeof PLAIN_READS], lease),
+    guarded(port, PLAIN_READS[name as keyof typeof PLAIN_READS], lease, ports.clock),
   ]);
   return { ...ports, ...Object.fromEntries(all) };
 }
@@ -174,8 +174,11 @@ function guard<P extends Ports>(ports: P, lease: Lease): P {
 /** These reads renew the Lease, but can run concurrently with the renewal. */
 const POLLED_READS: readonly PropertyKey[] = ["get", "list", "pods", "workload", "read", "leafOnAll"];
 
+/** These rely on a proof from right before the call, and a busy API server can hold up the renewal for a minute. */
+const STOPS: readonly PropertyKey[] = ["evict", "deletePod"];
+
 /** The methods run on the original object, because they use its private fields. */
-function guarded<T extends object>(port: T, reads: readonly PropertyKey[], lease: Lease): T {
+function guarded<T extends object>(port: T, reads: readonly PropertyKey[], lease: Lease, clock: Ports["clock"]): T {
   return new Proxy(port, {
     get(original, name) {
       const own = Reflect.get(original, name);
@@ -183,7 +186,10 @@ function guarded<T extends object>(port: T, reads: readonly PropertyKey[], lease
       if (reads.includes(name)) return own.bind(original);
       return async (...args: unknown[]) => {
         if (POLLED_READS.includes(name)) return (await Promise.all([lease.hold(), own.apply(original, args)]))[1];
+        const asked = clock.monotonic();
         await lease.hold();
+        if (STOPS.includes(name) && clock.monotonic() - asked >= RENEW_AFTER_MS)
+          throw new Failure("unreached", "renewing the Lease took so long that the health check must be repeated");
         return own.apply(original, args);
       };
     },

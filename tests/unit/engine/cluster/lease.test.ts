@@ -15,6 +15,7 @@ class Server {
   offset = 0;
   evictions = 0;
   renewals = 0;
+  renewalMs = 0;
   /** Whether the next write succeeds but reports a conflict. */
   losesAnswer = false;
   #version = 0;
@@ -31,6 +32,7 @@ class Server {
         if (resourceVersion !== this.object?.metadata.resourceVersion)
           throw new Failure("conflict", "Conflict: changed");
         this.renewals += 1;
+        this.now += this.renewalMs;
         const stored = this.#store(object);
         if (this.losesAnswer) {
           this.losesAnswer = false;
@@ -97,6 +99,19 @@ test("the Lease is acquired, names its holder, and is released", async () => {
   const during = await withLease(server.ports(), target, "me", async () => holderOf(server));
   expect(during).toBe("me");
   expect(holderOf(server)).toBe("");
+});
+
+test("no member is evicted on a health check from before a slow renewal, but the next attempt works", async () => {
+  const server = new Server();
+  await withLease(server.ports(), target, "me", async ({ kube }) => {
+    server.now += 6000;
+    server.renewalMs = 32_000;
+    await expect(kube.evict("data", "db-0", "uid")).rejects.toMatchObject({ kind: "unreached" });
+    expect(server.evictions).toBe(0);
+    server.renewalMs = 100;
+    await kube.evict("data", "db-0", "uid");
+  });
+  expect(server.evictions).toBe(1);
 });
 
 test("the Lease is released after a failed update", async () => {

@@ -1,23 +1,9 @@
 import { chart } from "./chart";
 import type { Model, Step } from "./model";
+import { TITLES } from "./record";
 import { STYLE } from "./style";
 import { clock, count, day, duration, escaped } from "./text";
 import { slowest, type Write } from "./writes";
-
-const TITLES: Record<Model["operation"], string> = {
-  create: "The cluster was created",
-  none: "The cluster was checked",
-  add: "TLS was added",
-  remove: "TLS was removed",
-  reissue: "Certificates were reissued",
-  rotate: "Certificates were rotated",
-  scale: "The number of members was changed",
-  template: "The member template was changed",
-  expand: "The volumes were expanded",
-  defragment: "The databases were defragmented",
-  replace: "A member was replaced",
-  restore: "A snapshot was restored",
-};
 
 /** The whole page, with no external resources. */
 export function page(model: Model, writes?: Write[]): string {

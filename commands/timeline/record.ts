@@ -3,25 +3,28 @@ import type { LastOperation } from "../../components/state/outputs";
 import { excessIn, LIMITS } from "../../config";
 import { UserError } from "../shared";
 
+/** Every kind of operation, with the title of its page. */
+export const TITLES: Record<LastOperation["operation"], string> = {
+  create: "The cluster was created",
+  none: "The cluster was checked",
+  add: "TLS was added",
+  remove: "TLS was removed",
+  reissue: "Certificates were reissued",
+  rotate: "Certificates were rotated",
+  scale: "The number of members was changed",
+  template: "The member template was changed",
+  expand: "The volumes were expanded",
+  defragment: "The databases were defragmented",
+  replace: "A member was replaced",
+  restore: "A snapshot was restored",
+};
+
 const restart = z.object({ member: z.string(), pass: z.string(), durationMs: z.number(), wasLeader: z.boolean() });
 
 const time = z.iso.datetime();
 
 const operation: z.ZodType<LastOperation> = z.object({
-  operation: z.enum([
-    "create",
-    "none",
-    "add",
-    "remove",
-    "reissue",
-    "rotate",
-    "scale",
-    "template",
-    "expand",
-    "defragment",
-    "replace",
-    "restore",
-  ]),
+  operation: z.enum(Object.keys(TITLES) as LastOperation["operation"][]),
   steps: z.array(z.string()),
   durationMs: z.number(),
   completedAt: time,

@@ -5,7 +5,7 @@ import { type ConfigProblem, describeProblem, PULUMI_TERMS, useTerms, wrapWarnin
 const runs = new WeakSet<object>();
 const WITHOUT_STACK = {};
 
-function thisRun(): object {
+export function thisRun(): object {
   return pulumi.runtime.getStackResource() ?? WITHOUT_STACK;
 }
 

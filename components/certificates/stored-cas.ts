@@ -1,5 +1,6 @@
 import type { CaSpec, KeySpec } from "../../config";
 import type { LastUpdate, State } from "../resources/own-state";
+import { urnBelow } from "../resources/urns";
 import type { subjectArgs } from "./own-ca";
 
 /** The spec for hosts does not contain `tls.ca`, so its settings are read from HostRollout's sibling resources. */
@@ -9,8 +10,7 @@ export function casOfHosts({ urn, state }: LastUpdate): CaSpec[] {
 
 /** The generations of `tls.ca` among the children of a resource. */
 export function casUnder(parent: string, state: State): CaSpec[] {
-  const [stack, project, types, ...names] = parent.split("::");
-  const child = (type: string): string => `${[stack, project, `${types}$${type}`, ...names].join("::")}-ca-`;
+  const child = (type: string): string => `${urnBelow(parent, `$${type}`)}-ca-`;
   const prefix = child("tls:index/selfSignedCert:SelfSignedCert");
   return Object.entries(state).flatMap(([each, { outputs }]) => {
     const generation = each.startsWith(prefix) ? Number(each.slice(prefix.length)) : Number.NaN;

@@ -1,5 +1,6 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { type EtcdSpec, keyName } from "../../config";
+import { thisRun } from "../arguments/key-prefix";
 import { runError } from "../arguments/run-error";
 
 /**
@@ -7,11 +8,10 @@ import { runError } from "../arguments/run-error";
  * one process).
  */
 const declared = new WeakMap<object, Set<string>>();
-const WITHOUT_STACK = {};
 
 /** Throws `RunError` if two clusters of the program have the same name and namespace, or both create the same namespace. */
 export function declareOnce({ name, namespace, createNamespace }: EtcdSpec, provider?: pulumi.ProviderResource): void {
-  const run = provider ?? pulumi.runtime.getStackResource() ?? WITHOUT_STACK;
+  const run = provider ?? thisRun();
   const known = declared.get(run) ?? new Set();
   declared.set(run, known);
   if (known.has(`${namespace}/${name}`)) {

@@ -1,5 +1,6 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { type IssuerSpec, issuerName, ownCertificates, type TlsSpec } from "../../config";
+import { thisRun } from "../arguments/key-prefix";
 import type { Dependency } from "../resources/kubernetes-resource";
 import type { State } from "../resources/own-state";
 
@@ -18,7 +19,7 @@ interface Shared {
 const declared = new WeakMap<object, Shared[]>();
 
 export function sharedIssuers(): Shared[] {
-  const run = pulumi.runtime.getStackResource() ?? declared;
+  const run = thisRun();
   if (!declared.has(run)) declared.set(run, []);
   return declared.get(run)!;
 }

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { urnBelow } from "./urns";
 
 /**
  * Passes a component's `aliases` on to its children. Pulumi does this itself only while the state lacks the new name,
@@ -24,10 +25,7 @@ export function withChildAliases(
     paths.set(child.resource, path);
     if (path === "" || !child.name.startsWith(name)) return undefined;
     const inherited = previousUrns.map((urn) =>
-      urn.apply((previous) => {
-        const [stack, project, types, ...names] = previous.split("::");
-        return [stack, project, types + path, ...names].join("::") + child.name.slice(name.length);
-      }),
+      urn.apply((previous) => urnBelow(previous, path) + child.name.slice(name.length)),
     );
     return { props: child.props, opts: { ...child.opts, aliases: [...(child.opts.aliases ?? []), ...inherited] } };
   };

@@ -163,24 +163,14 @@ class RolloutResource extends EtcdDynamicResource {
   declare readonly __timeline: pulumi.Output<LastOperation["__timeline"]>;
 }
 
-export interface RolloutArgs {
-  spec: pulumi.Input<EtcdSpec>;
+export interface RolloutArgs extends TrustBundleArgs {
   /** See `ClusterArgs`. */
   sketch?: pulumi.Input<EtcdSpec | undefined>;
-  owner: pulumi.Input<string>;
   adopt?: string | undefined;
-  awaits?: boolean | undefined;
   /** See `lastRestoreOf`. */
   lastRestore?: Promise<EtcdSpec | undefined>;
-  /** See `lastRevocationsOf` and `lastPasswordsOf`. */
-  lastRevocations?: Promise<unknown>;
-  lastPasswords?: Promise<unknown>;
   /** The final trust bundle from TrustBundle, PEM. */
   settled?: pulumi.Input<string> | undefined;
-  /** The cluster's own CA, PEM. */
-  ca?: pulumi.Input<string> | undefined;
-  /** Identifies the key of the cluster's own CA. */
-  caKey?: pulumi.Input<string> | undefined;
   /** Fingerprints of the certificates that cert-manager does not issue, by alias. */
   leaves?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
   /** During a paused CA rotation: a server certificate from the previous `tls.ca`. A Pulumi secret. */
@@ -244,9 +234,7 @@ const VERIFIED = {
 
 /** Verifies the cluster after a rollout, and provides the component's outputs. */
 export class Membership extends EtcdDynamicResource {
-  declare readonly endpoints: pulumi.Output<string[]>;
   declare readonly members: pulumi.Output<Member[]>;
-  declare readonly clientSecretName: pulumi.Output<string | undefined>;
   declare readonly trustHoldsUntil: pulumi.Output<string | undefined>;
   declare readonly trust: pulumi.Output<string[] | undefined>;
   declare readonly lastBackup: pulumi.Output<string | undefined>;
@@ -307,7 +295,6 @@ export interface HostRolloutArgs {
 
 /** Installs, restarts and verifies the members on hosts. */
 export class HostRollout extends RolloutResource {
-  declare readonly endpoints: pulumi.Output<string[]>;
   declare readonly members: pulumi.Output<Member[]>;
 
   constructor(name: string, args: HostRolloutArgs, opts: DynamicOptions) {

@@ -1,21 +1,7 @@
+import type * as providers from "../providers";
+
 /** Names of this package's dynamic providers. */
-export type ProviderName =
-  | "identity"
-  | "rollout"
-  | "trustBundle"
-  | "membership"
-  | "migration"
-  | "prerequisites"
-  | "hostPrerequisites"
-  | "authentication"
-  | "certificateSecret"
-  | "issuerSecret"
-  | "issuerUse"
-  | "ownership"
-  | "leafSecret"
-  | "copiedSecret"
-  | "clientFiles"
-  | "hosts";
+export type ProviderName = keyof typeof providers;
 
 /**
  * The provider code stored in Pulumi's state. It only loads the package's provider at run time, so upgrading the

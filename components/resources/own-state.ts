@@ -10,14 +10,6 @@ type Fields = Record<string, unknown>;
 /** The resources of the stack, by URN. The outputs of this package's dynamic resources have passed through `upgrade`. */
 export type State = Record<string, { type: string; outputs: Fields }>;
 
-/**
- * The URN of a dynamic resource in this stack's state whose outputs match. Used to distinguish a renamed component from
- * one whose state was lost.
- */
-export async function findInState(type: string, matches: (outputs: Fields) => boolean): Promise<string | undefined> {
-  return (await findAllInState<Fields>(type)).find(({ outputs }) => matches(outputs))?.urn;
-}
-
 /** The dynamic resources of a type. */
 export async function findAllInState<Outputs>(type: string): Promise<{ urn: string; outputs: Outputs }[]> {
   return Object.entries(await readState(warnOfRenames))
@@ -25,10 +17,15 @@ export async function findAllInState<Outputs>(type: string): Promise<{ urn: stri
     .map(([urn, { outputs }]) => ({ urn, outputs: outputs as Outputs }));
 }
 
-/** The URN of the Identity for `owner`, which is an ID or the full value of the owner annotation. */
-export function findOwner(owner: string): Promise<string | undefined> {
-  return findInState("Identity", ({ ownerId }) => ownerId === owner.split(" ").at(-1));
+/**
+ * The URN of the Identity for `owner`, which is an ID or the full value of the owner annotation. Used to distinguish a
+ * renamed component from one whose state was lost.
+ */
+export async function findOwner(owner: string): Promise<string | undefined> {
+  return (await findAllInState<Fields>("Identity")).find(({ outputs }) => outputs.ownerId === idOf(owner))?.urn;
 }
+
+const idOf = (owner: unknown): string | undefined => String(owner).split(" ").at(-1);
 
 /** The resource that last updated a component's members. */
 export interface LastUpdate {
@@ -53,7 +50,6 @@ export async function readLastUpdate(
   });
   const type = `pulumi-nodejs:dynamic/etcd:${kind}`;
   const [own, by] = await Promise.all([ifPresent(pulumi.createUrn(name, type, parent)), ifPresent(owner)]);
-  const idOf = (text: unknown): string | undefined => String(text).split(" ").at(-1);
   const isOwned = (urn: string): boolean =>
     by !== undefined && state[urn]!.type === type && idOf(state[urn]!.outputs.owner) === idOf(by);
   const urn = own !== undefined && own in state ? own : Object.keys(state).find(isOwned);

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { stateIfReadable } from "./own-state";
-import { urnsOf } from "./urns";
+import { urnBelow, urnsOf } from "./urns";
 
 /**
  * The stored outputs of a component's children of one type, even if this update renames the component. `suffix`: what
@@ -21,10 +21,7 @@ export async function recordedChildrenBySuffix<Outputs>(
   suffix: RegExp,
 ): Promise<[string, Outputs][]> {
   const [state = {}, urns] = await Promise.all([stateIfReadable(), urnsOf(component)]);
-  const stems = urns.map((urn) => {
-    const [stack, project, types, ...names] = urn.split("::");
-    return [stack, project, `${types}$${type}`, ...names].join("::");
-  });
+  const stems = urns.map((urn) => urnBelow(urn, `$${type}`));
   return Object.entries(state).flatMap(([urn, { outputs }]): [string, Outputs][] => {
     const stem = stems.find((each) => urn.startsWith(each) && suffix.test(urn.slice(each.length)));
     return stem === undefined ? [] : [[urn.slice(stem.length), outputs as Outputs]];

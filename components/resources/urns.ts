@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { partsOf } from "../state/machines";
 import { ifPresent } from "./known";
 
 /** Pulumi's SDK has no public way to read the options of a resource that somebody else has declared. */
@@ -29,7 +30,8 @@ async function resolved(urns: pulumi.Input<string>[]): Promise<string[]> {
   return all.flatMap((urn) => urn?.replace("::pulumi:pulumi:Stack$", "::") ?? []);
 }
 
-function partsOf(urn: string): { type: string; name: string } {
-  const [, , types = "", ...names] = urn.split("::");
-  return { type: types.split("$").at(-1)!, name: names.join("::") };
+/** The URN of a descendant with the same name. `path`: the types down to it, each after a `$`. */
+export function urnBelow(urn: string, path: string): string {
+  const [stack, project, types, ...names] = urn.split("::");
+  return [stack, project, types + path, ...names].join("::");
 }

@@ -1,4 +1,5 @@
 import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import { cliProgram } from "./cli-command";
 
 /** A resource in the output of `pulumi stack export`. */
@@ -41,20 +42,10 @@ export async function exportState(stack: string): Promise<ExportedState | undefi
   return undefined;
 }
 
-function entriesOf(stack: string): Promise<StateEntry[] | undefined> {
+async function entriesOf(stack: string): Promise<StateEntry[] | undefined> {
   const args = ["stack", "export", "--stack", stack, "--non-interactive"];
   const env = { ...process.env, PULUMI_SKIP_UPDATE_CHECK: "true" };
-  return new Promise((resolve) => {
-    execFile(cliProgram(), args, { env, timeout: TIMEOUT_MS, maxBuffer: Number.POSITIVE_INFINITY }, (error, stdout) =>
-      resolve(error ? undefined : parse(stdout)),
-    );
-  });
-}
-
-function parse(text: string): StateEntry[] | undefined {
-  try {
-    return JSON.parse(text).deployment.resources;
-  } catch {
-    return undefined;
-  }
+  return promisify(execFile)(cliProgram(), args, { env, timeout: TIMEOUT_MS, maxBuffer: Number.POSITIVE_INFINITY })
+    .then(({ stdout }) => JSON.parse(stdout).deployment.resources)
+    .catch(() => undefined);
 }

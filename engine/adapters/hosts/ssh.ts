@@ -144,10 +144,10 @@ export class Ssh {
         channel.destroy();
       }, timeoutMs);
       let code: number | null | undefined;
-      channel.on("data", (chunk: Buffer) => {
+      channel.setEncoding("utf8").on("data", (chunk: string) => {
         stdout += chunk;
       });
-      channel.stderr.on("data", (chunk: Buffer) => {
+      channel.stderr.setEncoding("utf8").on("data", (chunk: string) => {
         stderr += chunk;
       });
       channel.on("exit", (exitCode: number | null) => {

@@ -65,6 +65,10 @@ describeWithHosts("SSH to a real sshd", () => {
     expect(await ssh().run("echo said\n")).toBe("said\n");
   });
 
+  test("a character that is split between two packets arrives whole", async () => {
+    expect(await ssh().run("printf '\\303'\nsleep 0.2\nprintf '\\244'\n")).toBe("ä");
+  });
+
   test("large input arrives complete", async () => {
     const text = "0123456789abcdef\n".repeat(60_000);
     const said = await ssh().run(`cat <<'END' | sha256sum\n${text}END\n`);

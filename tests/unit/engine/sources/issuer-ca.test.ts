@@ -84,7 +84,8 @@ describe("an issuer that signs a throwaway certificate", () => {
 
   test("has its CA written anew, or is refused with the cause", async () => {
     const { certificate } = further.issue("leaf");
-    expect(await learn({ certificate, ca: JSON.stringify(further.certificate) })).toBe(further.certificate);
+    expect(await learn({ certificate, ca: further.certificate.replaceAll("\n", "\r\n") })).toBe(further.certificate);
+    expect(await learn({ certificate, ca: JSON.stringify(further.certificate) })).toMatch(/returns a ca\.crt .*JSON/);
     const ca = further.certificate.slice(0, 99);
     expect(await learn({ certificate, ca })).toMatch(/^Issuer ca-a returns a ca\.crt .*truncated/);
   });

@@ -10,6 +10,7 @@ import { checkCertificates } from "./certificates";
 import { assertDiskSpace, checkDiskSpace } from "./disk-space";
 import { findDeleted, findDrift, findOldSnapshot } from "./drift";
 import * as hosts from "./hosts";
+import { checkLearners } from "./learners";
 import { checkFirstCas, checkLedgerSize, checkLimits } from "./limits";
 import { mentionCutOff, refuseScaledDown, warnInSecondHalf, warnWithoutQuorum } from "./lost-quorum";
 import * as members from "./members";
@@ -37,6 +38,7 @@ export const CHECKS: Row[] = [
   onHosts(hosts.checkTools, "before any write"),
   onHosts(checkFirstCas, "hosts read"),
   onHosts(hosts.checkStrangers, "hosts read"),
+  onHosts(checkLearners, "hosts read"),
   onHosts(hosts.checkHistory, "hosts read"),
   onHosts(hosts.checkHandedCertificates, "hosts read"),
   onHosts(hosts.mentionKeptCa, "hosts read"),

@@ -1,7 +1,9 @@
 import "../../../simulation/world/hosts/commands";
 import { parseHosts } from "../../../../config";
+import { Cluster } from "../../../../engine/cluster";
 import { checkHosts } from "../../../../engine/hosts";
 import { Failure } from "../../../../engine/ports";
+import { previewHosts } from "../../../../engine/update";
 import { FOREIGN_TEMPLATE } from "../../../../manifests";
 import { HostsScenario } from "../../../simulation/world/hosts/scenario";
 import { installed } from "../adoption/installed";
@@ -62,4 +64,31 @@ test("a version that is too old is named before other problems, also if no membe
   const refusal = (version) => takeOver("versions", Infinity, undefined, [], { version, flags: { "wal-dir": "/wal" } });
   await expect(refusal("3.4.23")).rejects.toThrow("db-0 runs etcd 3.4.23");
   await expect(refusal("3.7.5")).rejects.toThrow("--wal-dir");
+});
+
+test("the preview refuses a learner, and passes once its command has promoted it", async () => {
+  const scenario = new HostsScenario(3, [20]);
+  await scenario.until({});
+  const { members } = scenario.world.raft;
+  const learner = members.findLast((member) => member !== scenario.world.raft.leader);
+  const preview = () =>
+    scenario.faults.run(spec, undefined, (ports) => {
+      const found = hosts.map(({ name }, ordinal) => ({
+        isOwn: false,
+        etcd: installed(ordinal, "http", { flags: { name } }),
+      }));
+      const survey = async () => (await ports.hosts.survey()).map((host) => ({ ...host, isForeign: true }));
+      const foreign = { hosts: overriding(ports.hosts, { adoption: async () => found, survey }) };
+      return previewHosts({ ...ports, ...foreign }, { spec, leaves: {}, owner: "organization/etcd/test" });
+    });
+  learner.isLearner = true;
+  const refusal = await preview().catch((error) => error.message);
+  expect(refusal).toMatch(new RegExp(`hosts\\[${learner.name}\\].*is a learner`));
+  const [, id] = /`etcdctl member promote (\w+)`/.exec(refusal);
+  await scenario.faults.run(spec, undefined, async (ports) => {
+    const cluster = new Cluster(ports, spec);
+    const voters = (await cluster.pods()).filter(({ name }) => name !== learner.name);
+    await cluster.askAny(voters, (address) => ports.etcd.promote(address, id, 1000));
+  });
+  expect((await preview()).notes[0]).toContain("adopts db-0, db-1, db-2");
 });

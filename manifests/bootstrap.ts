@@ -1,9 +1,8 @@
-import { ApiObject } from "cdk8s";
-import type { Construct } from "constructs";
 import { bootstrapName, memberName, peerUrl } from "../config";
 import { labels } from "./labels";
 import { peerScheme } from "./stages";
-import type { MemberSpec, PlaneStage } from "./types";
+import { synthesize } from "./synthesize";
+import type { KubeObject, MemberSpec, PlaneStage } from "./types";
 
 /**
  * How a member without data starts: the two environment variables of etcd that `etcdctl member add` prints. A member
@@ -83,11 +82,9 @@ function list(spec: MemberSpec, url: (ordinal: number) => string): string {
 }
 
 /** A ConfigMap rather than part of the pod template, because changing it must not restart the members. */
-export class BootstrapMap extends ApiObject {
-  constructor(scope: Construct, id: string, spec: MemberSpec, data: Bootstrap) {
-    const metadata = { name: bootstrapName(spec), namespace: spec.namespace, labels: labels(spec, "bootstrap") };
-    super(scope, id, { apiVersion: "v1", kind: "ConfigMap", metadata, data });
-  }
+export function renderBootstrap(spec: MemberSpec, data: Bootstrap): KubeObject {
+  const metadata = { name: bootstrapName(spec), namespace: spec.namespace, labels: labels(spec, "bootstrap") };
+  return synthesize(spec, "bootstrap", { apiVersion: "v1", kind: "ConfigMap", metadata, data });
 }
 
 /** The reference is not optional: without the ConfigMap no member starts, and so none can form a second cluster. */

@@ -1,17 +1,18 @@
 import type { ICertificate } from "@kubernetes-models/cert-manager/cert-manager.io/v1";
-import { ApiObject } from "cdk8s";
-import type { Construct } from "constructs";
 import {
   certificateName,
   type EtcdSpec,
   type IssuerRef,
   type LeafSpec,
+  ownCertificates,
   revocableLeaves,
   type SubjectSpec,
   secretMetadata,
 } from "../config";
 import { FOR_PULUMI } from "./annotations";
 import { labels } from "./labels";
+import { synthesize } from "./synthesize";
+import type { KubeObject } from "./types";
 
 export const CERT_MANAGER = "cert-manager.io/v1";
 
@@ -24,20 +25,24 @@ type Fields = NonNullable<ICertificate["spec"]>;
  * A cert-manager Certificate. It sets every field of `spec`, because cert-manager's defaults may change. It has no labels of
  * its own: `pulumi preview --diff` prints whole Certificates, and the Secret has the labels.
  */
-export class MemberCertificate extends ApiObject {
-  constructor(scope: Construct, id: string, spec: EtcdSpec, certificate: LeafSpec) {
-    super(scope, id, {
-      apiVersion: CERT_MANAGER,
-      kind: "Certificate",
-      metadata: {
-        name: certificateName(spec, certificate.alias),
-        namespace: spec.namespace,
-        // The engine restores an edited or deleted Certificate with the same manifest, and waits for it itself.
-        annotations: FOR_PULUMI,
-      },
-      spec: certificateSpec(spec, certificate),
-    });
-  }
+export function renderCertificate(spec: EtcdSpec, certificate: LeafSpec): KubeObject {
+  return synthesize(spec, certificate.alias, {
+    apiVersion: CERT_MANAGER,
+    kind: "Certificate",
+    metadata: {
+      name: certificateName(spec, certificate.alias),
+      namespace: spec.namespace,
+      // The engine restores an edited or deleted Certificate with the same manifest, and waits for it itself.
+      annotations: FOR_PULUMI,
+    },
+    spec: certificateSpec(spec, certificate),
+  });
+}
+
+/** The Certificates in the order of the spec; none if cert-manager does not issue the certificates. */
+export function renderCertificates(spec: EtcdSpec): KubeObject[] {
+  const issued = ownCertificates(spec.tls).filter(({ issuerRef }) => issuerRef !== undefined);
+  return issued.map((certificate) => renderCertificate(spec, certificate));
 }
 
 function certificateSpec(spec: EtcdSpec, certificate: LeafSpec): Fields {

@@ -7,12 +7,13 @@ import {
   trustBundleName,
   withoutCode,
 } from "../config";
+import { renderIssuer } from "./issuer";
 import { objectKey } from "./object-names";
 import { objectsOf } from "./objects";
-import { renderIssuer, renderWorkload } from "./render";
 import { sizeProblems } from "./size";
 import { finalStage } from "./stages";
 import type { KubeObject } from "./types";
+import { renderWorkload } from "./workload";
 
 /** No object of a smaller spec comes near a limit, which spares most previews the rendering. */
 const SMALL_SPEC = 8192;

@@ -1,15 +1,13 @@
-import { ApiObject } from "cdk8s";
-import type { Construct } from "constructs";
 import type { EtcdSpec } from "../config";
 import { labels } from "./labels";
+import { synthesize } from "./synthesize";
+import type { KubeObject } from "./types";
 
 /** The cluster's namespace. */
-export class EtcdNamespace extends ApiObject {
-  constructor(scope: Construct, id: string, spec: EtcdSpec) {
-    super(scope, id, {
-      apiVersion: "v1",
-      kind: "Namespace",
-      metadata: { name: spec.namespace, labels: labels(spec, "namespace") },
-    });
-  }
+export function renderNamespace(spec: EtcdSpec): KubeObject {
+  return synthesize(spec, "namespace", {
+    apiVersion: "v1",
+    kind: "Namespace",
+    metadata: { name: spec.namespace, labels: labels(spec, "namespace") },
+  });
 }

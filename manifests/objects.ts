@@ -1,18 +1,24 @@
 import type { EtcdSpec } from "../config";
 import { OWNER } from "./annotations";
+import { renderBackup, renderBackupClaim } from "./backup";
+import { renderCertificates } from "./certificate";
+import { renderDisruptionBudget } from "./disruption-budget";
 import { labels } from "./labels";
-import * as render from "./render";
+import { renderNamespace } from "./namespace";
+import { renderNetworkPolicy } from "./network-policy";
+import { renderMonitoring } from "./rules";
+import { renderMemberServices, renderPeerServices, renderServices } from "./services";
 import type { KubeObject } from "./types";
 import { WORKLOAD_API_VERSION } from "./workload";
 
 /** The objects that Pulumi creates before the members, apart from those for TLS. */
 export function supportingObjectsOf(spec: EtcdSpec): KubeObject[] {
   return [
-    ...render.renderServices(spec),
-    ...render.renderMemberServices(spec),
-    ...render.renderPeerServices(spec),
-    render.renderDisruptionBudget(spec),
-    ...render.renderNetworkPolicy(spec),
+    ...renderServices(spec),
+    ...renderMemberServices(spec),
+    ...renderPeerServices(spec),
+    renderDisruptionBudget(spec),
+    ...renderNetworkPolicy(spec),
   ];
 }
 
@@ -21,12 +27,12 @@ export function objectsOf(spec: EtcdSpec): KubeObject[] {
   const { name, namespace, workload } = spec;
   const metadata = { name, namespace, labels: labels(spec, "member"), annotations: { [OWNER]: "" } };
   return [
-    ...(spec.createNamespace ? [render.renderNamespace(spec)] : []),
+    ...(spec.createNamespace ? [renderNamespace(spec)] : []),
     ...supportingObjectsOf(spec),
-    ...render.renderBackupClaim(spec),
-    ...render.renderCertificates(spec),
+    ...renderBackupClaim(spec),
+    ...renderCertificates(spec),
     { apiVersion: WORKLOAD_API_VERSION[workload.kind], kind: workload.kind, metadata },
-    ...render.renderMonitoring(spec),
-    ...render.renderBackup(spec),
+    ...renderMonitoring(spec),
+    ...renderBackup(spec),
   ];
 }

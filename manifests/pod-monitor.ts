@@ -1,28 +1,26 @@
 import type { IPodMonitor } from "@kubernetes-models/prometheus-operator/monitoring.coreos.com/v1";
-import { ApiObject } from "cdk8s";
-import type { Construct } from "constructs";
 import { certificateOf, type EtcdSpec, memberHost, type PodMonitorSpec, trustBundleName } from "../config";
 import { labels, memberSelector } from "./labels";
 import { METRICS_TLS } from "./pod";
+import { synthesize } from "./synthesize";
 import { TRUST_BUNDLE_KEY } from "./trust-bundle";
+import type { KubeObject } from "./types";
 
 export const POD_MONITOR = { apiVersion: "monitoring.coreos.com/v1", kind: "PodMonitor" } as const;
 
 type Endpoint = NonNullable<IPodMonitor["spec"]["podMetricsEndpoints"]>[number];
 
 /** Makes the Prometheus Operator scrape every member. */
-export class MemberMonitor extends ApiObject {
-  constructor(scope: Construct, id: string, spec: EtcdSpec, { labels: added, interval }: PodMonitorSpec) {
-    const overTls = { port: METRICS_TLS, scheme: "https", tlsConfig: tlsConfig(spec) } satisfies Endpoint;
-    super(scope, id, {
-      ...POD_MONITOR,
-      metadata: { name: spec.name, namespace: spec.namespace, labels: { ...added, ...labels(spec, "member") } },
-      spec: {
-        selector: { matchLabels: memberSelector(spec) },
-        podMetricsEndpoints: [{ ...(spec.monitoring?.tls ? overTls : { port: "metrics" }), interval }],
-      } satisfies IPodMonitor["spec"],
-    });
-  }
+export function memberMonitor(spec: EtcdSpec, { labels: added, interval }: PodMonitorSpec): KubeObject {
+  const overTls = { port: METRICS_TLS, scheme: "https", tlsConfig: tlsConfig(spec) } satisfies Endpoint;
+  return synthesize(spec, "pod-monitor", {
+    ...POD_MONITOR,
+    metadata: { name: spec.name, namespace: spec.namespace, labels: { ...added, ...labels(spec, "member") } },
+    spec: {
+      selector: { matchLabels: memberSelector(spec) },
+      podMetricsEndpoints: [{ ...(spec.monitoring?.tls ? overTls : { port: "metrics" }), interval }],
+    } satisfies IPodMonitor["spec"],
+  });
 }
 
 /** The `job` label of all metrics scraped through the PodMonitor. */

@@ -1,12 +1,11 @@
 import type { core } from "@pulumi/kubernetes/types/input";
-import { ApiObject } from "cdk8s";
-import type { Construct } from "constructs";
 import { memberName, peerUrl, restoreJobName, type Scheme } from "../config";
 import { SNAPSHOT_FOR } from "./annotations";
 import { backupContainer, backupJobSpec, KEPT_SECONDS, type PodParts } from "./backup-pod";
 import { labels } from "./labels";
 import { DATA_PATH, VOLUME_PATH } from "./place";
-import type { MemberSpec } from "./types";
+import { synthesize } from "./synthesize";
+import type { KubeObject, MemberSpec } from "./types";
 import { DATA_VOLUME } from "./volumes";
 
 export const DATA_MOUNT = { name: DATA_VOLUME, mountPath: VOLUME_PATH };
@@ -16,32 +15,29 @@ export const SOURCE_MOUNT = { name: "source", mountPath: "/source", readOnly: tr
 export const DATABASE = "member/snap/db";
 
 /** A restore Job. `task` identifies its work, and is set on both the Job and its pod. */
-export class RestoreJob extends ApiObject {
-  constructor(
-    scope: Construct,
-    id: string,
-    spec: MemberSpec,
-    task: string,
-    parts: PodParts,
-    name = restoreJobName(spec),
-  ) {
-    const annotations = { [SNAPSHOT_FOR]: task };
-    super(scope, id, {
-      apiVersion: "batch/v1",
-      kind: "Job",
-      metadata: { name, namespace: spec.namespace, labels: labels(spec, "backup"), annotations },
-      spec: {
-        ...backupJobSpec(spec, {
-          ...memberPlacement(spec),
-          ...parts,
-          annotations: { ...parts.annotations, ...annotations },
-        }),
-        // etcd writes only to an empty directory, and a failed attempt may leave files behind.
-        backoffLimit: 0,
-        ttlSecondsAfterFinished: KEPT_SECONDS,
-      },
-    });
-  }
+export function restoreJob(
+  spec: MemberSpec,
+  id: string,
+  task: string,
+  parts: PodParts,
+  name = restoreJobName(spec),
+): KubeObject {
+  const annotations = { [SNAPSHOT_FOR]: task };
+  return synthesize(spec, id, {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: { name, namespace: spec.namespace, labels: labels(spec, "backup"), annotations },
+    spec: {
+      ...backupJobSpec(spec, {
+        ...memberPlacement(spec),
+        ...parts,
+        annotations: { ...parts.annotations, ...annotations },
+      }),
+      // etcd writes only to an empty directory, and a failed attempt may leave files behind.
+      backoffLimit: 0,
+      ttlSecondsAfterFinished: KEPT_SECONDS,
+    },
+  });
 }
 
 /**
@@ -64,12 +60,12 @@ export interface WriteTask {
   bump: string;
 }
 
-export function writePod(spec: MemberSpec, { from, into, ...task }: WriteTask): PodParts {
-  const flags = writeFlags(spec, 0, task);
-  return {
-    containers: [restoration(spec, undefined, flags)],
+/** The Job that writes the data of the first member. */
+export function renderWriteJob(spec: MemberSpec, { from, into, ...task }: WriteTask): KubeObject {
+  return restoreJob(spec, "write-job", task.id, {
+    containers: [restoration(spec, undefined, writeFlags(spec, 0, task))],
     volumes: [claimVolume(SOURCE_MOUNT.name, from), claimVolume(DATA_VOLUME, into)],
-  };
+  });
 }
 
 /** With these flags, `etcdutl snapshot restore` writes the data of the first member. */

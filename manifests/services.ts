@@ -1,6 +1,4 @@
 import type { core } from "@pulumi/kubernetes/types/input";
-import { ApiObject } from "cdk8s";
-import type { Construct } from "constructs";
 import {
   CLIENT_PORT,
   clientServiceName,
@@ -14,6 +12,8 @@ import {
 } from "../config";
 import { labels, memberSelector } from "./labels";
 import { CLIENT_HTTP } from "./pod";
+import { synthesize } from "./synthesize";
+import type { KubeObject } from "./types";
 
 /** Pulumi must not wait for endpoints: the Services are created before the members. */
 const NO_AWAIT = { "pulumi.com/skipAwait": "true" };
@@ -26,56 +26,65 @@ const forHttp = (spec: EtcdSpec): core.v1.ServicePort[] => httpPorts(spec).map((
 /** The controllers of StatefulSets and PetSets give each pod this label, with its name. */
 const POD_NAME = "statefulset.kubernetes.io/pod-name";
 
+/** The client Service `<name>`, then the headless Service `<name>-pods`. */
+export function renderServices(spec: EtcdSpec): KubeObject[] {
+  return [clientService(spec), headlessService(spec)];
+}
+
+/** The per-member Services, in member order; none unless the config asks for them. */
+export function renderMemberServices(spec: EtcdSpec): KubeObject[] {
+  return spec.service?.perMember ? Array.from({ length: spec.replicas }, (_, i) => memberService(spec, i)) : [];
+}
+
+/** The peer Services, in member order; none without `service.stablePeers`. */
+export function renderPeerServices(spec: EtcdSpec): KubeObject[] {
+  return spec.service?.stablePeers ? Array.from({ length: spec.replicas }, (_, i) => peerService(spec, i)) : [];
+}
+
 /** Connects clients to any ready member. */
-export class ClientService extends ApiObject {
-  constructor(scope: Construct, id: string, spec: EtcdSpec) {
-    const nodePort = spec.service?.nodePort;
-    super(scope, id, {
-      apiVersion: "v1",
-      kind: "Service",
-      metadata: clientMetadata(spec, clientServiceName(spec)),
-      spec: {
-        ...clientSettings(spec),
-        selector: memberSelector(spec),
-        ports: [{ ...port("client", CLIENT_PORT), ...(nodePort !== undefined && { nodePort }) }, ...forHttp(spec)],
-      } satisfies core.v1.ServiceSpec,
-    });
-  }
+function clientService(spec: EtcdSpec): KubeObject {
+  const nodePort = spec.service?.nodePort;
+  return synthesize(spec, "client", {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: clientMetadata(spec, clientServiceName(spec)),
+    spec: {
+      ...clientSettings(spec),
+      selector: memberSelector(spec),
+      ports: [{ ...port("client", CLIENT_PORT), ...(nodePort !== undefined && { nodePort }) }, ...forHttp(spec)],
+    } satisfies core.v1.ServiceSpec,
+  });
 }
 
 /** Connects clients to one member, if it is ready. For external clients, which cannot use the members' DNS names. */
-export class MemberService extends ApiObject {
-  constructor(scope: Construct, id: string, spec: EtcdSpec, ordinal: number) {
-    const name = memberName(spec, ordinal);
-    super(scope, id, {
-      apiVersion: "v1",
-      kind: "Service",
-      metadata: clientMetadata(spec, name),
-      spec: {
-        ...clientSettings(spec),
-        selector: { ...memberSelector(spec), [POD_NAME]: name },
-        ports: [port("client", CLIENT_PORT), ...forHttp(spec)],
-      } satisfies core.v1.ServiceSpec,
-    });
-  }
+function memberService(spec: EtcdSpec, ordinal: number): KubeObject {
+  const name = memberName(spec, ordinal);
+  return synthesize(spec, `member-${ordinal}`, {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: clientMetadata(spec, name),
+    spec: {
+      ...clientSettings(spec),
+      selector: { ...memberSelector(spec), [POD_NAME]: name },
+      ports: [port("client", CLIENT_PORT), ...forHttp(spec)],
+    } satisfies core.v1.ServiceSpec,
+  });
 }
 
 /** Gives one member an address that outlives its pods. Peers must reach it before it is ready. */
-export class PeerService extends ApiObject {
-  constructor(scope: Construct, id: string, spec: EtcdSpec, ordinal: number) {
-    super(scope, id, {
-      apiVersion: "v1",
-      kind: "Service",
-      metadata: metadata(spec, peerServiceName(spec, ordinal)),
-      spec: {
-        type: "ClusterIP",
-        ...ipFamilies(spec),
-        publishNotReadyAddresses: true,
-        selector: { ...memberSelector(spec), [POD_NAME]: memberName(spec, ordinal) },
-        ports: [port("peer", PEER_PORT)],
-      } satisfies core.v1.ServiceSpec,
-    });
-  }
+function peerService(spec: EtcdSpec, ordinal: number): KubeObject {
+  return synthesize(spec, `peer-${ordinal}`, {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: metadata(spec, peerServiceName(spec, ordinal)),
+    spec: {
+      type: "ClusterIP",
+      ...ipFamilies(spec),
+      publishNotReadyAddresses: true,
+      selector: { ...memberSelector(spec), [POD_NAME]: memberName(spec, ordinal) },
+      ports: [port("peer", PEER_PORT)],
+    } satisfies core.v1.ServiceSpec,
+  });
 }
 
 /**
@@ -83,22 +92,20 @@ export class PeerService extends ApiObject {
  *
  * It publishes addresses that are not ready, because a member becomes ready only after it has found its peers.
  */
-export class HeadlessService extends ApiObject {
-  constructor(scope: Construct, id: string, spec: EtcdSpec) {
-    super(scope, id, {
-      apiVersion: "v1",
-      kind: "Service",
-      metadata: metadata(spec, headlessServiceName(spec)),
-      spec: {
-        type: "ClusterIP",
-        ...ipFamilies(spec),
-        clusterIP: "None",
-        publishNotReadyAddresses: true,
-        selector: memberSelector(spec),
-        ports: [port("client", CLIENT_PORT), port("peer", PEER_PORT), port("metrics", METRICS_PORT), ...forHttp(spec)],
-      } satisfies core.v1.ServiceSpec,
-    });
-  }
+function headlessService(spec: EtcdSpec): KubeObject {
+  return synthesize(spec, "headless", {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: metadata(spec, headlessServiceName(spec)),
+    spec: {
+      type: "ClusterIP",
+      ...ipFamilies(spec),
+      clusterIP: "None",
+      publishNotReadyAddresses: true,
+      selector: memberSelector(spec),
+      ports: [port("client", CLIENT_PORT), port("peer", PEER_PORT), port("metrics", METRICS_PORT), ...forHttp(spec)],
+    } satisfies core.v1.ServiceSpec,
+  });
 }
 
 /** The config settings shared by all client Services. */

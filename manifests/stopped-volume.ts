@@ -1,11 +1,11 @@
-import { type BackupSpec, METRICS_PORT } from "../config";
+import { type BackupSpec, METRICS_PORT, readerJobName } from "../config";
 import { verification } from "./backup-containers";
-import { DEADLINE_SECONDS, type PodParts, shellContainer } from "./backup-pod";
+import { DEADLINE_SECONDS, shellContainer } from "./backup-pod";
 import { APPEND_CHECKSUM, cleanScript, keepScript } from "./backup-scripts";
 import { DATA_PATH } from "./place";
-import { claimVolume, DATA_MOUNT, DATABASE, etcdContainer, SOURCE_MOUNT } from "./restore";
+import { claimVolume, DATA_MOUNT, DATABASE, etcdContainer, restoreJob, SOURCE_MOUNT } from "./restore";
 import type { TrialPlace } from "./trial";
-import type { MemberSpec } from "./types";
+import type { KubeObject, MemberSpec } from "./types";
 import { backupMounts, backupVolumes, DATA_VOLUME } from "./volumes";
 
 /** The volume of a member that has stopped. */
@@ -43,14 +43,16 @@ export function readerFlags(name: string, { dataDir, address, portOffset }: Omit
   ];
 }
 
-export function readerPod(spec: MemberSpec, { name, claim }: StoppedVolume): PodParts {
+/** The Job that reads the volume of a stopped member. */
+export function renderReaderJob(spec: MemberSpec, { name, claim }: StoppedVolume): KubeObject {
   const args = readerFlags(name, { dataDir: DATA_PATH, address: "127.0.0.1", portOffset: 0 });
   const sockets = { name: "sockets", mountPath: "/sockets" };
   const fields = { args, workingDir: sockets.mountPath, volumeMounts: [DATA_MOUNT, sockets] };
-  return {
+  const pod = {
     containers: [etcdContainer(spec, "etcd", "etcd", fields)],
     volumes: [claimVolume(DATA_VOLUME, claim), { name: sockets.name, emptyDir: {} }],
   };
+  return restoreJob(spec, "reader-job", claim, pod, readerJobName(name));
 }
 
 /** Stores the database on a stopped member's volume as the snapshot `keptAs`. */
@@ -60,19 +62,19 @@ export interface SaveTask {
   keptAs: string;
 }
 
-export function savePod(spec: MemberSpec, { claim, backup, keptAs }: SaveTask): PodParts {
+export function renderSaveJob(spec: MemberSpec, { claim, backup, keptAs }: SaveTask): KubeObject {
   const copy = [
     ...(backup.volume ? [cleanScript(spec, DEADLINE_SECONDS)] : []),
     'file="$POD_NAME.unverified"',
     `cp ${SOURCE_MOUNT.mountPath}/data/${DATABASE} "$file"`,
     ...APPEND_CHECKSUM,
   ];
-  return {
+  return restoreJob(spec, "save-job", keptAs, {
     initContainers: [
       shellContainer(spec, backup, "copy", copy.join("\n"), { volumeMounts: [SOURCE_MOUNT, ...backupMounts()] }),
       verification(spec),
     ],
     containers: [shellContainer(spec, backup, backup.volume ? "keep" : "upload", keepScript(spec, backup, keptAs))],
     volumes: [claimVolume(SOURCE_MOUNT.name, claim), ...backupVolumes({ ...spec, backup, tls: undefined })],
-  };
+  });
 }

@@ -4,8 +4,17 @@ import { type PodParts, shellContainer } from "./backup-pod";
 import { fetchScript } from "./backup-scripts";
 import { DATA_PATH } from "./place";
 import { rcloneOf } from "./rclone";
-import { claimVolume, DATA_MOUNT, DATABASE, etcdContainer, onlyMember, restoration, SOURCE_MOUNT } from "./restore";
-import type { MemberSpec } from "./types";
+import {
+  claimVolume,
+  DATA_MOUNT,
+  DATABASE,
+  etcdContainer,
+  onlyMember,
+  restoration,
+  restoreJob,
+  SOURCE_MOUNT,
+} from "./restore";
+import type { KubeObject, MemberSpec } from "./types";
 import { DATA_VOLUME } from "./volumes";
 
 /** The name in the trial etcd's self-signed certificate. */
@@ -45,11 +54,11 @@ export interface TrialTask {
   clientCa: string;
 }
 
-export function trialPod(spec: MemberSpec, { from, into, clientCa }: TrialTask): PodParts {
+export function renderTrialJob(spec: MemberSpec, { id, from, into, clientCa }: TrialTask): KubeObject {
   const { readers, volumes, ...placement } = "snapshot" in from ? fromSnapshot(spec, from) : fromVolume(spec, from);
   const check = { args: ["snapshot", "status", `${DATA_PATH}/${DATABASE}`], volumeMounts: [DATA_MOUNT] };
   const caFile = { path: "ca.crt", fieldRef: { fieldPath: `metadata.annotations['${CLIENT_CA}']` } };
-  return {
+  return restoreJob(spec, "trial-job", id, {
     ...placement,
     annotations: { [CLIENT_CA]: clientCa },
     initContainers: [...readers, etcdContainer(spec, "check", "etcdutl", check)],
@@ -61,7 +70,7 @@ export function trialPod(spec: MemberSpec, { from, into, clientCa }: TrialTask):
       into === undefined ? { name: DATA_VOLUME, emptyDir: {} } : claimVolume(DATA_VOLUME, into),
       { name: CA_MOUNT.name, downwardAPI: { items: [caFile] } },
     ],
-  };
+  });
 }
 
 interface Reading extends Pick<PodParts, "affinity" | "serviceAccountName"> {

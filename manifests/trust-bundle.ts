@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
-import { ApiObject } from "cdk8s";
-import type { Construct } from "constructs";
 import { type EtcdSpec, trustBundleName } from "../config";
 import { labels } from "./labels";
+import { synthesize } from "./synthesize";
+import type { KubeObject } from "./types";
 
 /** Key of the ConfigMap with the certificates for clients. */
 export const TRUST_BUNDLE_KEY = "ca.crt";
@@ -17,34 +17,30 @@ export function memberBundleKey(revision: string): string {
 
 /**
  * The CA certificates that members accept, in a ConfigMap that members and clients mount. `earlier`: keys of older
- * revisions that members may still need.
+ * revisions that members may still need. Throws if `pem` has no certificate.
  */
-export class TrustBundle extends ApiObject {
-  constructor(
-    scope: Construct,
-    id: string,
-    spec: Pick<EtcdSpec, "name" | "namespace" | "tls">,
-    pem: string,
-    earlier = {},
-  ) {
-    const certificates = normalizeTrust(pem);
-    const added = spec.tls?.trustBundle;
-    super(scope, id, {
-      apiVersion: "v1",
-      kind: "ConfigMap",
-      metadata: {
-        name: trustBundleName(spec),
-        namespace: spec.namespace,
-        labels: { ...added?.labels, ...labels(spec, "trust-bundle") },
-        annotations: added?.annotations,
-      },
-      data: {
-        ...earlier,
-        [TRUST_BUNDLE_KEY]: certificates,
-        [memberBundleKey(trustRevision(pem))]: certificates,
-      },
-    });
-  }
+export function renderTrustBundle(
+  spec: Pick<EtcdSpec, "name" | "namespace" | "tls" | "commonMetadata">,
+  pem: string,
+  earlier = {},
+): KubeObject {
+  const certificates = normalizeTrust(pem);
+  const added = spec.tls?.trustBundle;
+  return synthesize(spec, "trust", {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: {
+      name: trustBundleName(spec),
+      namespace: spec.namespace,
+      labels: { ...added?.labels, ...labels(spec, "trust-bundle") },
+      annotations: added?.annotations,
+    },
+    data: {
+      ...earlier,
+      [TRUST_BUNDLE_KEY]: certificates,
+      [memberBundleKey(trustRevision(pem))]: certificates,
+    },
+  });
 }
 
 /**

@@ -92,7 +92,7 @@ function leavesOf(fields: FieldSet): string[][] {
   );
 }
 
-/** The fields that `MemberSet` sets. `sharedManagers` handles the template. */
+/** The fields that `renderWorkload` sets. `sharedManagers` handles the template. */
 const OF_WORKLOAD =
   /^f:(replicas|serviceName|selector|updateStrategy|pod(Management|Placement)Policy|revisionHistoryLimit|template|volumeClaimTemplates)$/;
 

@@ -112,9 +112,6 @@ export function rootFile(path: string, content: string): HostFile {
   return { path, mode: "0644", owner: "root:root", content };
 }
 
-/** The mode and owner of a file that everybody may read. */
-export const OF_ROOT = { mode: "0644", owner: "root:root" };
-
 /** The directories of a member, parents first. etcd refuses a data directory that other users can read. */
 export function foldersOf(hosts: HostsSpec): HostFolder[] {
   const { tls, trust, state } = layoutOf(hosts);

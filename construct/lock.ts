@@ -1,7 +1,7 @@
-import { createHash, randomUUID } from "node:crypto";
+import { hash, randomUUID } from "node:crypto";
 import { bootstrapName, type EtcdSpec } from "../config";
 import { type CertificateSecret, type Request, withDestructive } from "../engine/driver";
-import { type KubeObject, renderBackupBinding, TLS_SETTINGS } from "../manifests";
+import { type KubeObject, renderBackupBinding, sorted, TLS_SETTINGS } from "../manifests";
 import { annotated, keptIfIrreplaceable, NOT_PRUNED } from "./appliers";
 import {
   asYaml,
@@ -35,11 +35,7 @@ export const LOCKED = "pulumi-etcd/locked";
 
 /** Ignores key order, because formatters may sort keys. */
 export function digestOf(value: unknown): string {
-  const sorted = (_key: string, each: unknown): unknown =>
-    each && typeof each === "object" && !Array.isArray(each)
-      ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : each;
-  return createHash("sha256").update(JSON.stringify(value, sorted)).digest("hex").slice(0, 16);
+  return hash("sha256", JSON.stringify(sorted(value))).slice(0, 16);
 }
 
 /**

@@ -1,4 +1,5 @@
 import {
+  bugWarning,
   ConfigError,
   type ConfigProblem,
   caProblems,
@@ -111,7 +112,15 @@ export function renderLocked(source: LockedSource, isNew: boolean): LockedRender
   );
   const missing = isFirst ? missingFrom(lock) : [];
   const notices = [...noticesOf(source, spec, found, isNew)];
-  return { spec, warnings, notices, objects, missing, outputs: lockedOutputs(lock) };
+  const bugs = bugWarning(spec);
+  return {
+    spec,
+    warnings: bugs ? [...warnings, bugs] : warnings,
+    notices,
+    objects,
+    missing,
+    outputs: lockedOutputs(lock),
+  };
 }
 
 function missingFrom({ spec, objects }: Lock): MissingObject[] {

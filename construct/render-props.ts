@@ -1,15 +1,6 @@
 import { appendFileSync } from "node:fs";
 import { resolve } from "node:path";
-import {
-  bugWarning,
-  ConfigError,
-  type ConfigProblem,
-  orFault,
-  PemError,
-  problem,
-  readCas,
-  shapeProblems,
-} from "../config";
+import { ConfigError, type ConfigProblem, orFault, PemError, problem, readCas, shapeProblems } from "../config";
 import { type LockedRendering, renderLocked, SOURCES_FILE } from "./locked-cluster";
 
 /** The props that are not keys of the stack config. */
@@ -50,13 +41,8 @@ export function renderProps(props: Props, chartNamespace: string | undefined): R
   const asked = process.env[SOURCES_FILE];
   if (asked) appendFileSync(asked, `${JSON.stringify(source)}\n`);
   // If `pulumi-etcd-update` is only collecting the props, create no lock file and do not tell the user to run it.
-  const rendered = withBugs(renderLocked(source, isNew && !asked));
+  const rendered = renderLocked(source, isNew && !asked);
   if (asked) return { ...rendered, toPrint: [] };
   const warnings = [...rendered.warnings, ...rendered.notices];
   return { ...rendered, warnings, toPrint: warnings };
-}
-
-function withBugs(rendered: LockedRendering): LockedRendering {
-  const bugs = bugWarning(rendered.spec);
-  return bugs ? { ...rendered, warnings: [...rendered.warnings, bugs] } : rendered;
 }

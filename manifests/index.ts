@@ -64,6 +64,7 @@ export { DEFAULT_USER, podSecurity } from "./security";
 export { renderMemberServices, renderPeerServices, renderServices } from "./services";
 export { DATA_SIZE, LAST_APPLIED, sizeProblems } from "./size";
 export { SNAPSHOT_IN_USE } from "./snapshot-retention";
+export { sorted } from "./sorted";
 export * from "./stages";
 export { renderReaderJob, renderSaveJob, type StoppedVolume } from "./stopped-volume";
 export { renderTrialJob, TRIAL_HOST, type TrialPlace, type TrialSource, trialMember } from "./trial";

@@ -1,6 +1,5 @@
 import type { ICertificate, IIssuer } from "@kubernetes-models/cert-manager/cert-manager.io/v1";
-import type { AddedMetadata } from "../config";
-import { type IssuerSpec, issuerName, rootIssuerName } from "../config";
+import { type AddedMetadata, type IssuerSpec, issuerName, rootIssuerName } from "../config";
 import { FOR_PULUMI, OWNER } from "./annotations";
 import { CERT_MANAGER, reference, subjectField } from "./certificate";
 import { labels } from "./labels";

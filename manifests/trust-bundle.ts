@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { type EtcdSpec, trustBundleName } from "../config";
 import { labels } from "./labels";
 import { synthesize } from "./synthesize";
@@ -49,7 +49,7 @@ export function renderTrustBundle(
  * Throws if there is no certificate: etcd would start with such a file, and reject every client.
  */
 export function trustRevision(pem: string): string {
-  return sha256(trustedCertificates(pem).join("\n")).slice(0, 12);
+  return hash("sha256", trustedCertificates(pem).join("\n")).slice(0, 12);
 }
 
 /** The same set of certificates as PEM, without duplicates and in a fixed order. */
@@ -71,9 +71,5 @@ function trustedCertificates(pem: string): string[] {
   if (bodies.size === 0) {
     throw new Error("the trust bundle contains no certificate: members would refuse every peer and every client");
   }
-  return [...bodies].sort((a, b) => (sha256(a) < sha256(b) ? -1 : 1));
-}
-
-function sha256(text: string): string {
-  return createHash("sha256").update(text).digest("hex");
+  return [...bodies].sort((a, b) => (hash("sha256", a) < hash("sha256", b) ? -1 : 1));
 }

@@ -1,4 +1,4 @@
-import { bugWarning, describeProblem, STACK_FILE_TERMS, useTerms, withTerms } from "../../config";
+import { describeProblem, STACK_FILE_TERMS, useTerms, withTerms } from "../../config";
 import { renderLocked } from "../../construct/locked-cluster";
 import { stackTerms } from "../../construct/update-command";
 import { exitCodeOf, readOptions, type Streams, UserError } from "../shared";
@@ -43,16 +43,15 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   const { lock, output } = values;
   if (!lock) throw new UserError(lockRequired(stack));
   const source = stackSource(stack, { ...values, lock });
-  const { spec, objects, missing, warnings, notices } = withTerms(stackTerms(stack, lock), () =>
+  const { objects, missing, warnings, notices } = withTerms(stackTerms(stack, lock), () =>
     renderLocked(source, values.new === true),
   );
   if (output === undefined) streams.out(toYaml(objects, missing));
   const leftovers = output === undefined ? [] : deleteRemoved(writeYaml(output, objects, missing), objects);
-  const bugs = bugWarning(spec);
   const lines = [
     ...leftovers.map((file) => `${file} is not part of the cluster. If it is from an earlier run, delete it.`),
     ...missing.map(describeMissing),
-    ...[...warnings, ...(bugs ? [bugs] : [])].map((each) => `${describeProblem(each)}.`),
+    ...warnings.map((each) => `${describeProblem(each)}.`),
     // The notices are about the construct's props `lock` and `new`, which are options here.
     ...withTerms({ ...STACK_FILE_TERMS, keyPrefix: "--" }, () => notices.map((each) => `${describeProblem(each)}.`)),
   ];

@@ -1,5 +1,5 @@
-import { createHash } from "node:crypto";
-import type { KubeObject } from "../../manifests";
+import { hash } from "node:crypto";
+import { type KubeObject, sorted } from "../../manifests";
 
 type Fields = Record<string, unknown>;
 
@@ -27,9 +27,7 @@ export function alteredObject(sent: Fields, live: Fields): AlteredObject | undef
   if (differences(sent, live).length === 0) return undefined;
   const found = differencesByName(sent, live);
   const { uid, resourceVersion } = (live.metadata ?? {}) as Fields;
-  const id = createHash("sha256")
-    .update(JSON.stringify([uid, resourceVersion, found, sent], sortedKeys))
-    .digest("hex");
+  const id = hash("sha256", JSON.stringify(sorted([uid, resourceVersion, found, sent])));
   return { id: id.slice(0, 16), uid, sent: sent as unknown as KubeObject, differences: found };
 }
 
@@ -77,11 +75,6 @@ function byName(list: unknown): Map<string, unknown> | undefined {
 }
 
 const isNested = (value: unknown): value is Fields => typeof value === "object" && value !== null;
-
-function sortedKeys(_key: string, value: unknown): unknown {
-  if (!isNested(value) || Array.isArray(value)) return value;
-  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
-}
 
 function fieldPath(path: string, key: string): string {
   if (!/^\w+$/.test(key)) return `${path}[${JSON.stringify(key)}]`;

@@ -56,5 +56,5 @@ function copySize(object: KubeObject): number {
 
 function serverSide({ kind, metadata }: KubeObject): string {
   const removal = `kubectl -n ${metadata.namespace} annotate ${kind.toLowerCase()} ${metadata.name} ${LAST_APPLIED}-`;
-  return `switch the pipeline to \`kubectl apply --server-side\` (Argo CD: ServerSideApply=true), run it once, and then run \`${removal}\``;
+  return `switch the pipeline to \`kubectl apply --server-side --force-conflicts\` (Argo CD: ServerSideApply=true), run it once, and then run \`${removal}\``;
 }

@@ -36,6 +36,11 @@ export function memberNames(spec: Pick<EtcdSpec, "name" | "hosts" | "replicas">)
   return Array.from({ length: spec.replicas }, (_, ordinal) => memberName(spec, ordinal));
 }
 
+/** The names of the configured hosts, however many members run. */
+export function hostNames({ hosts }: Pick<EtcdSpec, "hosts">): string[] {
+  return hosts!.members.map(({ name }) => name);
+}
+
 /** Strips the optional token from a value: `etcd-1` and `etcd-1/2026-01-01` name the same member. */
 export function withoutToken(value: string): string {
   return value.split("/")[0]!;

@@ -1,4 +1,4 @@
-import { memberName, withoutToken } from "../names";
+import { memberNames, withoutToken } from "../names";
 import { type ConfigProblem, problem } from "../problems";
 import { keyName } from "../terms";
 import type { EtcdSpec } from "../types";
@@ -31,7 +31,7 @@ function* memberProblems(
   value: string | undefined,
   meant: string,
 ): Iterable<ConfigProblem> {
-  const names = Array.from({ length: spec.replicas }, (_, ordinal) => memberName(spec, ordinal));
+  const names = memberNames(spec);
   if (value === undefined || names.includes(withoutToken(value))) return;
   yield problem(
     key,

@@ -1,4 +1,12 @@
-import { type AuthSpec, type EtcdSpec, type FailureCode, maintainsUsers, memberHost, type Scheme } from "../../config";
+import {
+  type AuthSpec,
+  type EtcdSpec,
+  type FailureCode,
+  hostNames,
+  maintainsUsers,
+  memberHost,
+  type Scheme,
+} from "../../config";
 import { type KubeObject, type MemberTls, type Stage, stageOf } from "../../manifests";
 import {
   type ClientCredentials,
@@ -144,7 +152,7 @@ export class Cluster<P extends Ports = Ports> {
   /** Like `secret`, for one member. The result can differ between members only on hosts. */
   secretOf({ name: member }: Pick<LivePod, "name">, name: string): Promise<SecretMaterial | undefined> {
     if (!isOnHosts(this)) return this.secret(name);
-    const others = this.spec.hosts!.members.map((host) => host.name).filter((host) => host !== member);
+    const others = hostNames(this.spec).filter((host) => host !== member);
     return this.ports.certificates.leafOnAll(name, others);
   }
 

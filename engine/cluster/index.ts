@@ -59,7 +59,7 @@ export {
 } from "./revocations";
 export { MADE_FOR } from "./secrets";
 export { readEarly, sharingReads, unshared } from "./shared-reads";
-export { isRegisteredAt, MOST_MEMBERS, namedOrdinal, ordinalOf, readSize, type Size } from "./size";
+export { isRegisteredAt, namedOrdinal, ordinalOf, readSize, type Size } from "./size";
 export { carryOutSteps, type StepwiseChange } from "./stepwise";
 export { awaitTemplate, refuseForeignTemplate } from "./template";
 export { changesOf, changesText, lateChange, lateChangeText, TemplateChanged, watchersOf } from "./template-changes";

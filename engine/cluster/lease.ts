@@ -2,6 +2,7 @@ import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { ANY_FAILURE, expected, Failure, type Named, PLAIN_READS, type Ports, tolerate } from "../ports";
 import { leaseName, platformPorts } from "./platform-ports";
+import { intercepted } from "./shared-reads";
 import { FatalError, failedStep, waitFor } from "./wait";
 
 /** A holder that has not renewed the Lease for this long is considered dead, in seconds. */
@@ -177,21 +178,16 @@ const POLLED_READS: readonly PropertyKey[] = ["get", "list", "pods", "workload",
 /** These rely on a proof from right before the call, and a busy API server can hold up the renewal for a minute. */
 const STOPS: readonly PropertyKey[] = ["evict", "deletePod"];
 
-/** The methods run on the original object, because they use its private fields. */
 function guarded<T extends object>(port: T, reads: readonly PropertyKey[], lease: Lease, clock: Ports["clock"]): T {
-  return new Proxy(port, {
-    get(original, name) {
-      const own = Reflect.get(original, name);
-      if (typeof own !== "function") return own;
-      if (reads.includes(name)) return own.bind(original);
-      return async (...args: unknown[]) => {
-        if (POLLED_READS.includes(name)) return (await Promise.all([lease.hold(), own.apply(original, args)]))[1];
-        const asked = clock.monotonic();
-        await lease.hold();
-        if (STOPS.includes(name) && clock.monotonic() - asked >= RENEW_AFTER_MS)
-          throw new Failure("unreached", "renewing the Lease took so long that the health check must be repeated");
-        return own.apply(original, args);
-      };
-    },
+  return intercepted(port, (name, call) => {
+    if (reads.includes(name)) return call;
+    return async (...args: unknown[]) => {
+      if (POLLED_READS.includes(name)) return (await Promise.all([lease.hold(), call(...args)]))[1];
+      const asked = clock.monotonic();
+      await lease.hold();
+      if (STOPS.includes(name) && clock.monotonic() - asked >= RENEW_AFTER_MS)
+        throw new Failure("unreached", "renewing the Lease took so long that the health check must be repeated");
+      return call(...args);
+    };
   });
 }

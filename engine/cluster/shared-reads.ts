@@ -102,7 +102,7 @@ function inertObject([object, options]: unknown[]): string | undefined {
 type Method = (...args: never[]) => unknown;
 
 /** The methods run on the original object, because they use its private fields. */
-function intercepted<T extends object>(
+export function intercepted<T extends object>(
   port: T,
   wrap: (name: PropertyKey, call: (...args: unknown[]) => unknown) => Method,
 ): T {

@@ -1,4 +1,13 @@
-import { type EtcdSpec, type HostSpec, inUrl, memberName, PEER_PORT, peerUrl, withoutToken } from "../../config";
+import {
+  type EtcdSpec,
+  type HostSpec,
+  inUrl,
+  MAX_REPLICAS,
+  memberName,
+  PEER_PORT,
+  peerUrl,
+  withoutToken,
+} from "../../config";
 import { type Bootstrap, settlesMember } from "../../manifests";
 import type { LiveWorkload, Member, Ports } from "../ports";
 import { platformPorts } from "./platform-ports";
@@ -63,9 +72,6 @@ function settledSize(bootstrap: Partial<Bootstrap> | undefined, spec: EtcdSpec, 
   return settled.lastIndexOf(true) + 1 || pods;
 }
 
-/** Upper limit of `replicas`. */
-export const MOST_MEMBERS = 7;
-
 /**
  * A member's ordinal, or undefined if it does not belong to the workload. A member that has not started yet has no name
  * in the member list, but its URL contains the name of its pod.
@@ -74,7 +80,7 @@ export function ordinalOf(spec: EtcdSpec, { name, peerUrls }: Pick<Member, "name
   const isMember = (ordinal: number) =>
     memberName(spec, ordinal) === name ||
     (["http", "https"] as const).some((scheme) => peerUrls.includes(peerUrl(spec, ordinal, scheme)));
-  return Array.from({ length: spec.hosts?.members.length ?? MOST_MEMBERS }, (_, ordinal) => ordinal).find(isMember);
+  return Array.from({ length: spec.hosts?.members.length ?? MAX_REPLICAS }, (_, ordinal) => ordinal).find(isMember);
 }
 
 export function isRegisteredAt({ peerUrls }: Member, { address }: Pick<HostSpec, "address">): boolean {

@@ -1,6 +1,6 @@
-import { type EtcdSpec, keyName, quantityValue, type RuleAndFix } from "../../config";
+import { type EtcdSpec, keyName, MAX_REPLICAS, quantityValue, type RuleAndFix } from "../../config";
 import { claimName, type KubeObject } from "../../manifests";
-import { type Cluster, isOnKubernetes, type KubeCluster, MOST_MEMBERS } from "../cluster";
+import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
 import type { LivePod } from "../ports";
 
 export { claimName };
@@ -44,7 +44,7 @@ export interface MemberClaim {
 }
 
 /** The existing PVCs of the first `members` ordinals, by default of all possible ones. */
-export async function readClaims(cluster: KubeCluster, members = MOST_MEMBERS): Promise<MemberClaim[]> {
+export async function readClaims(cluster: KubeCluster, members = MAX_REPLICAS): Promise<MemberClaim[]> {
   const found = await Promise.all(Array.from({ length: members }, (_, ordinal) => readClaim(cluster, ordinal)));
   return found.flatMap((claim, ordinal) => (claim ? [{ ordinal, claim }] : []));
 }

@@ -1,4 +1,4 @@
-import { type EtcdSpec, same } from "../../config";
+import { type EtcdSpec, hostNames, same } from "../../config";
 import { Cluster } from "../cluster";
 import type { HandedCertificates, HandedLeaf, HostsRequest } from "../hosts";
 import { ANY_FAILURE, type HostsPorts, tolerate } from "../ports";
@@ -117,7 +117,7 @@ function handedOf({ ca, leaves = {}, formerLeaves = [], issuedWith, hasFirstLeav
  */
 export async function whyNoQuorum(ports: HostsPorts, spec: EtcdSpec, leaving: string): Promise<string | undefined> {
   const cluster = new Cluster(ports, spec);
-  const names = spec.hosts!.members.map(({ name }) => name);
+  const names = hostNames(spec);
   const ready = (await cluster.pods()).filter((pod) => pod.ready && pod.name !== leaving);
   const isDown = (name: string): boolean => name !== leaving && !ready.some((pod) => pod.name === name);
   const down = names.filter(isDown);

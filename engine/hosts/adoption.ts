@@ -2,6 +2,7 @@ import {
   type CodedProblem,
   codedProblem,
   type EtcdSpec,
+  hostNames,
   isSupported,
   keyName,
   minorOf,
@@ -41,7 +42,7 @@ export async function checkHosts(ports: HostsPorts, request: HostsRequest, isEar
     return { notes: [] };
   }
   // Report the need to upgrade first, because the upgrade may change which flags the other problems ask for.
-  const names = spec.hosts!.members.map(({ name }) => name);
+  const names = hostNames(spec);
   refuse(
     tooOldProblems(
       spec,

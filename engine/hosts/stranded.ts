@@ -1,4 +1,11 @@
-import { type CodedProblem, certificateOf, codedProblem, type EtcdSpec, type OperationKind } from "../../config";
+import {
+  type CodedProblem,
+  certificateOf,
+  codedProblem,
+  type EtcdSpec,
+  hostNames,
+  type OperationKind,
+} from "../../config";
 import { FOREIGN_TEMPLATE, PLAIN, stageOf, TRUST_REVISION, trustRevision } from "../../manifests";
 import type { Action } from "../action";
 import { assertAuthentication } from "../checks";
@@ -135,9 +142,7 @@ async function renew({ cluster, request }: HostsWork, { expired, rolling }: Resc
   const { liveTls: tls } = await observe(cluster);
   const bundle = union(request.ca!, withoutExpired(await readBundle(cluster), ports.clock.now()));
   await writeBundle(cluster, bundle);
-  const others = spec
-    .hosts!.members.map(({ name }) => name)
-    .filter((name) => !expired.some((pod) => pod.name === name));
+  const others = hostNames(spec).filter((name) => !expired.some((pod) => pod.name === name));
   for (const folder of foldersOf({ tls })) {
     const { alias } = tls!.certificates.find(({ secretName }) => secretName === folder)!;
     await writeLeaf(cluster, folder, request.leaves[certificateOf(spec.tls, alias)!.secretName]!, others);

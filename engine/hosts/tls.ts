@@ -1,4 +1,4 @@
-import type { EtcdSpec } from "../../config";
+import { type EtcdSpec, hostNames } from "../../config";
 import { type MemberTls, trustRevision, withRevocations } from "../../manifests";
 import { revocationsFor, type Update } from "../action";
 import { awaitServing } from "../certificates";
@@ -108,7 +108,7 @@ export function writeLeaf(
   const material = { certificate: withLineBreak(certificate), key: withLineBreak(key) };
   const leaf = { secretName: folder, madeFor: folder, material };
   if (except.length === 0) return ports.certificates.writeLeaf(spec, leaf);
-  const names = spec.hosts!.members.map(({ name }) => name).filter((name) => !except.includes(name));
+  const names = hostNames(spec).filter((name) => !except.includes(name));
   return ports.certificates.writeLeafOn(names, leaf);
 }
 

@@ -1,4 +1,4 @@
-import { type CodedProblem, codedProblem, memberName, terms } from "../../config";
+import { type CodedProblem, codedProblem, memberNames, terms } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { expected, tolerate } from "../ports";
@@ -17,14 +17,13 @@ interface Budget extends KubeObject {
 
 /** Empty if the user may not list them. */
 export async function readBudgets({ ports, spec }: KubeCluster): Promise<Budget[]> {
-  const { namespace, replicas } = spec;
+  const { namespace } = spec;
   const budgets: Budget[] =
     (await ports.kube.list("policy/v1", "PodDisruptionBudget", namespace).catch(tolerate("forbidden"))) ?? [];
   if (budgets.every(({ metadata, status }) => metadata.name === spec.name || status?.disruptionsAllowed !== 0))
     return budgets;
   const pods = (await ports.kube.list("v1", "Pod", namespace)).map(({ metadata }) => metadata);
-  const members = Array.from({ length: replicas }, (_, ordinal) => memberName(spec, ordinal));
-  if (!members.every((member) => pods.some(({ name }) => name === member))) return budgets;
+  if (!memberNames(spec).every((member) => pods.some(({ name }) => name === member))) return budgets;
   return budgets.map((budget) => ({
     ...budget,
     selected: pods.filter(({ labels }) => selects(budget.spec?.selector, labels)).length,

@@ -6,7 +6,7 @@ import {
   describeProblem,
   type EtcdSpec,
   isAtLeast,
-  memberName,
+  memberNames,
   versionInTag,
 } from "../../config";
 import { CALL_DEADLINE_MS, type Cluster, isOnHosts, type Observation, observe } from "../cluster";
@@ -37,7 +37,7 @@ export async function warnOfKnownBugs(cluster: Cluster, update: ComingUpdate): P
   // Return early if possible, because querying the hosts runs a command on each one.
   const staysSound = (name: string): boolean =>
     name in running && !hasBugs(running[name]!) && !restarts(spec, update, name);
-  if (namesOf(spec).every(staysSound)) return;
+  if (memberNames(spec).every(staysSound)) return;
   const installed: Versions =
     (isOnHosts(cluster) && (await cluster.ports.hosts.binaryVersions().catch(tolerate(...ANY_FAILURE)))) || {};
   const version = oldest(versionsAfter(spec, update, running, installed).filter(hasBugs));
@@ -52,10 +52,6 @@ export async function warnOfKnownBugs(cluster: Cluster, update: ComingUpdate): P
 /** A digest overrides the tag, and people forget to update one when they change the other. */
 function isNamedByTag({ image }: EtcdSpec): boolean {
   return versionInTag(image) !== undefined && !image.includes("@");
-}
-
-function namesOf(spec: EtcdSpec): string[] {
-  return Array.from({ length: spec.replicas }, (_, ordinal) => memberName(spec, ordinal));
 }
 
 /** Whether the image or binary has changed since the last update. */
@@ -73,7 +69,7 @@ function restarts(spec: EtcdSpec, update: ComingUpdate, name: string): boolean {
 function versionsAfter(spec: EtcdSpec, update: ComingUpdate, running: Versions, installed: Versions): string[] {
   // Members run different versions after an interrupted image change, even if it was reverted.
   const keepsImage = !isReplaced(spec, update) && new Set(Object.values(running)).size === 1;
-  return namesOf(spec).flatMap((name) => {
+  return memberNames(spec).flatMap((name) => {
     if (!restarts(spec, update, name)) return running[name] ?? installed[name] ?? configuredVersion(spec);
     if (!spec.hosts) return (keepsImage ? running[name] : undefined) ?? configuredVersion(spec);
     if (!isReplaced(spec, update)) return installed[name] ?? running[name] ?? spec.version;

@@ -1,8 +1,8 @@
-import { hostChanges } from "../../../config";
+import { hostChanges, hostNames } from "../../../config";
 import type { ExportedState, StateEntry } from "../../state/exported";
 import { holdsNoData, looksLikeMachine, type Machine } from "../../state/machines";
 import { hostsIn, type Identities, identitiesOf } from "./identities";
-import { type GuardedInputs, type GuardPorts, namesOf } from "./inputs";
+import type { GuardedInputs, GuardPorts } from "./inputs";
 
 /** A resource that was replaced, and that Pulumi deletes at the end of the next successful update. */
 export interface Pending {
@@ -84,7 +84,7 @@ function hostsOn(
   news: Identified,
 ): Pick<Pending, "staying" | "leaving"> {
   const successor = entries.find((each) => each.urn === entry.urn && !each.delete);
-  const isKept = (name: string): boolean => namesOf(news.spec).includes(name) && namesOf(olds.spec).includes(name);
+  const isKept = (name: string): boolean => hostNames(news.spec).includes(name) && hostNames(olds.spec).includes(name);
   const listed = ({ machines = [] }: GuardedInputs): string[] =>
     machines.find(({ urn }) => urn === entry.urn)?.hosts ?? [];
   const arrived = hostsIn(news.identities, successor, entry);

@@ -1,4 +1,4 @@
-import type { CodedProblem } from "../../../config";
+import { type CodedProblem, hostNames } from "../../../config";
 import { failureText, Refusal } from "../../../engine/driver";
 import { ANY_FAILURE, tolerate } from "../../../engine/ports";
 import { appliesNothing } from "../../state/cli-command";
@@ -9,7 +9,7 @@ import { type CheckResult, failWithCode, isUnknown, type provider, readFields } 
 import { logged } from "../engine-log";
 import { EngineReport } from "../report";
 import { deletableMachines, findDeletionCandidates } from "./deletion-candidates";
-import { type GuardedInputs, type GuardPorts, namesOf } from "./inputs";
+import type { GuardedInputs, GuardPorts } from "./inputs";
 import {
   deletionWarning,
   droppedProblems,
@@ -85,7 +85,7 @@ async function judge(result: CheckResult, deletions: PendingDeletions, guardPort
   if (pending.length + dropped.length === 0) return result;
   const discards = parse(result.inputs).discarded !== olds.discarded;
   // If a host does not respond yet, a preview leaves the decision to the update.
-  const empty = (await emptyHosts(deletions, guardPorts)) ?? (news.dryRun ? [] : namesOf(news.spec));
+  const empty = (await emptyHosts(deletions, guardPorts)) ?? (news.dryRun ? [] : hostNames(news.spec));
   const lost = emptyProblems(deletions, empty, discards);
   // A member that has no data, and may start without it, does not need its previous machine.
   const needed = dropped.filter(({ hosts }) => !hosts.every((host) => empty.includes(host)));
@@ -102,7 +102,7 @@ async function emptyHosts({ news }: PendingDeletions, guardPorts: GuardPorts): P
     .survey()
     .catch(tolerate(...ANY_FAILURE))
     .finally(ports.close);
-  return facts && namesOf(news.spec).filter((name) => !facts.some((host) => host.name === name && host.hasData));
+  return facts && hostNames(news.spec).filter((name) => !facts.some((host) => host.name === name && host.hasData));
 }
 
 function failuresOf(problems: CodedProblem[]): CheckResult["failures"] {

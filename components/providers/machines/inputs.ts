@@ -25,10 +25,6 @@ export interface GuardPorts {
   open(spec: EtcdSpec, access: HostsAccess): HostsPorts & { close(): Promise<void> };
 }
 
-export function namesOf({ hosts }: EtcdSpec): string[] {
-  return hosts!.members.map(({ name }) => name);
-}
-
 /** With one or two members, a quorum needs every member. */
 export function canSpareOne({ replicas }: EtcdSpec): boolean {
   return replicas >= 3;

@@ -3,6 +3,7 @@ import {
   codedProblem,
   type HostSpec,
   hostChanges,
+  hostNames,
   isRestore,
   keyName,
   withoutToken,
@@ -10,7 +11,7 @@ import {
 import { quote } from "../../../manifests";
 import { type Machine, partsOf } from "../../state/machines";
 import type { DeletionCandidates, Pending } from "./deletion-candidates";
-import { canSpareOne, type GuardedInputs, namesOf } from "./inputs";
+import { canSpareOne, type GuardedInputs } from "./inputs";
 
 const WAY_OUT = "docs/hosts-recovery.md (Machines that are pending deletion)";
 
@@ -35,7 +36,7 @@ export function pendingProblems(deletions: PendingDeletions): CodedProblem[] {
  */
 export function emptyProblems(deletions: PendingDeletions, empty: string[], discards: boolean): CodedProblem[] {
   const { olds, news, pending, dropped } = deletions;
-  const members = empty.filter((name) => namesOf(olds.spec).includes(name));
+  const members = empty.filter((name) => hostNames(olds.spec).includes(name));
   const lost = members.filter((name) => name !== replacedMember(deletions));
   if (lost.length === 0) return [];
   const linked = pending.filter(({ isLinked }) => isLinked);

@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
-import { codedProblem, keyName } from "../../../config";
+import { codedProblem, hostNames, keyName } from "../../../config";
 import { hosts as engine, Refusal } from "../../../engine/driver";
 import { ANY_FAILURE, expected } from "../../../engine/ports";
 import { type Machine, partsOf } from "../../state/machines";
 import { hostsIn, identitiesOf } from "./identities";
-import { canSpareOne, type GuardedInputs, type GuardPorts, namesOf } from "./inputs";
+import { canSpareOne, type GuardedInputs, type GuardPorts } from "./inputs";
 
 /** Together, these attempts last about as long as an election. */
 const LOOKS = 3;
@@ -27,7 +27,7 @@ export class DeletionVeto {
     const key = `${last.owner} ${last.spec.name}`;
     const rejection = await this.#objection(last, leaving, this.#released.get(key));
     if (!rejection) return void this.#released.set(key, leaving[0]!);
-    const hosts = leaving.filter((each) => namesOf(last.spec).includes(each));
+    const hosts = leaving.filter((each) => hostNames(last.spec).includes(each));
     const what = hosts.length > 0 ? `the machine of ${hosts.join(", ")}` : "a resource that may be a host's machine";
     const names = machines.map(({ urn }) => partsOf(urn).name).join(", ");
     const rule = `Pulumi would delete ${what}${names && ` (resource ${names})`} with the member's data before it creates the replacement, and the cluster would lose its quorum: ${rejection.why}`;
@@ -66,7 +66,7 @@ export class DeletionVeto {
         fix: "Revert that change, and replace one machine per update",
       };
     if (released !== undefined && released !== first) {
-      const isHost = namesOf(last.spec).includes(released);
+      const isHost = hostNames(last.spec).includes(released);
       const other = isHost ? `the machine of ${released}` : "another machine";
       return {
         why: `this update replaces ${other}, too`,

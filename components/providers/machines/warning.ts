@@ -1,6 +1,6 @@
-import { keyName } from "../../../config";
+import { hostNames, keyName } from "../../../config";
 import { partsOf } from "../../state/machines";
-import { canSpareOne, type GuardedInputs, namesOf } from "./inputs";
+import { canSpareOne, type GuardedInputs } from "./inputs";
 
 const ROLL_OUT = "docs/hosts.md (Roll out a new image)";
 
@@ -9,7 +9,7 @@ const ROLL_OUT = "docs/hosts.md (Roll out a new image)";
  * before it creates a replacement, and the preview does not know where the members would go.
  */
 export function replacementWarning({ spec }: GuardedInputs, { machines = [] }: GuardedInputs): string | undefined {
-  const runs = (name: string): boolean => namesOf(spec).includes(name);
+  const runs = (name: string): boolean => hostNames(spec).includes(name);
   const affected = machines.filter(({ fate, hosts }) => fate && (hosts.length === 0 || hosts.some(runs)));
   const names = affected.flatMap(({ urn, hosts }) => (hosts.length > 0 ? hosts.filter(runs) : partsOf(urn).name));
   const all = [...new Set(names)];

@@ -1,13 +1,5 @@
-import { describeProblem, type EtcdSpec, keyName, memberName, problem } from "../../../config";
-import {
-  carryOutSteps,
-  FatalError,
-  type Journal,
-  type KubeCluster,
-  MOST_MEMBERS,
-  overdue,
-  type StepwiseChange,
-} from "../../cluster";
+import { describeProblem, type EtcdSpec, keyName, MAX_REPLICAS, memberName, problem } from "../../../config";
+import { carryOutSteps, FatalError, type Journal, type KubeCluster, overdue, type StepwiseChange } from "../../cluster";
 import { markLeft } from "../../data";
 import { type ClusterHealth, HealthCheck, moveLeader, NO_SPACE, pickSuccessor, removeMember } from "../../members";
 import type { PlanStep } from "../../plan";
@@ -39,7 +31,7 @@ export class Withdrawal implements StepwiseChange<Observed, WithdrawalStep> {
       await carryOutSteps(this.cluster, this.journal, this);
       this.cluster.ports.report.warn?.(abortMessage(this.cluster.spec, oldVoters(first.members)));
     }
-    for (let ordinal = 0; ordinal < MOST_MEMBERS; ordinal++)
+    for (let ordinal = 0; ordinal < MAX_REPLICAS; ordinal++)
       await this.cluster.retry("the volumes to be marked", () => markLeft(this.cluster, ordinal));
   }
 

@@ -1,7 +1,7 @@
-import { type CodedProblem, codedProblem, memberName } from "../../../config";
+import { type CodedProblem, codedProblem, MAX_REPLICAS, memberName } from "../../../config";
 import { shutsOut } from "../../../manifests";
 import type { KubeOperation } from "../../action";
-import { comingPod, type KubeObservation, MOST_MEMBERS, ordinalOf, watchingMemberProgress } from "../../cluster";
+import { comingPod, type KubeObservation, ordinalOf, watchingMemberProgress } from "../../cluster";
 import { hasLeft, readClaims } from "../../data";
 import type { PlanStep } from "../../plan";
 import { scale } from "../restore";
@@ -64,7 +64,7 @@ export async function scaledDownProblems({ cluster, workload, members }: KubeObs
   if (!workload || members) return [];
   const { spec } = cluster;
   const bootstrap = await cluster.platform.members.bootstrap!(spec);
-  const beyond = [...Array(MOST_MEMBERS).keys()].slice(workload.replicas);
+  const beyond = [...Array(MAX_REPLICAS).keys()].slice(workload.replicas);
   const known = beyond.filter((ordinal) => shutsOut(spec, bootstrap, ordinal));
   if (known.length === 0) return [];
   // The bootstrap settings still list a removed member until the update that removed it has finished.

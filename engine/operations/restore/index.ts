@@ -1,5 +1,6 @@
+import { MAX_REPLICAS } from "../../../config";
 import { type Operation, type Part, withNewVolumes } from "../../action";
-import { MOST_MEMBERS, refuse } from "../../cluster";
+import { refuse } from "../../cluster";
 import { DESTRUCTIVE, dueSource, readLedger } from "../../requests";
 import { DataRestore } from "./restore";
 import { planRestore } from "./restore-plan";
@@ -45,7 +46,7 @@ export const restore: Operation<{ asked: string | undefined }> = {
       ...(mends && { answers: true }),
     };
     const part: Part = { steps, notes, after, mends, kind: mends ? "restore" : undefined };
-    return withNewVolumes(planning, part, replaces ? [...Array(MOST_MEMBERS).keys()] : []);
+    return withNewVolumes(planning, part, replaces ? [...Array(MAX_REPLICAS).keys()] : []);
   },
 
   async run(running, { asked }) {

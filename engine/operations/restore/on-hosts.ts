@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import {
   type CodedProblem,
+  hostNames,
   isSnapshot,
   memberName,
   mostData,
@@ -100,7 +101,7 @@ export const ON_HOSTS: RestoreTarget<HostsPorts> = {
 
   async deleteClaims(cluster, names) {
     const { spec } = cluster;
-    const hosts = namesOf(cluster).filter((_, ordinal) => names.includes(claimName(spec, ordinal)));
+    const hosts = hostNames(spec).filter((_, ordinal) => names.includes(claimName(spec, ordinal)));
     if (hosts.length > 0) {
       await stopUnits(cluster, hosts);
       await awaitDeletion({ reason: "restore", cluster, hosts });
@@ -108,7 +109,7 @@ export const ON_HOSTS: RestoreTarget<HostsPorts> = {
     await endTrials(cluster, [SCRATCH, ...recoveryClaimNames(spec).filter((name) => names.includes(name))]);
   },
 
-  stop: (cluster) => stopUnits(cluster, namesOf(cluster)),
+  stop: (cluster) => stopUnits(cluster, hostNames(cluster.spec)),
 
   async write(cluster, { host, claim }, bump) {
     const { ports, spec } = cluster;
@@ -140,7 +141,7 @@ export const ON_HOSTS: RestoreTarget<HostsPorts> = {
 
   run(cluster, members, first) {
     const { ports, spec } = cluster;
-    const names = members === 1 ? [memberName(spec, first)] : namesOf(cluster);
+    const names = members === 1 ? [memberName(spec, first)] : hostNames(spec);
     return cluster.retry("the members to start", async () => {
       await ports.hosts.writeBootstrap(names, closedBootstrap(spec));
       await ports.hosts.start(names);
@@ -154,10 +155,6 @@ async function stopUnits(cluster: HostsCluster, units: string[]): Promise<void> 
   await cluster.wait("ETCD_NO_ANSWER", "the members to stop", () =>
     untilAnswered(cluster, stopMember(cluster, { reason: "restore", units })),
   );
-}
-
-function namesOf({ spec }: HostsCluster): string[] {
-  return spec.hosts!.members.map(({ name }) => name);
 }
 
 function endTrials(cluster: HostsCluster, copies: string[]): Promise<void> {

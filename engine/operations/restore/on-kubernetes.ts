@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { memberName, mostData, readerJobName, recoveryClaimNames, restoreJobName } from "../../../config";
+import { MAX_REPLICAS, memberName, mostData, readerJobName, recoveryClaimNames, restoreJobName } from "../../../config";
 import {
   PLAIN,
   peerScheme,
@@ -10,7 +10,7 @@ import {
   stageOf,
 } from "../../../manifests";
 import { checkRestoreSource } from "../../checks";
-import { FatalError, type KubeCluster, MOST_MEMBERS } from "../../cluster";
+import { FatalError, type KubeCluster } from "../../cluster";
 import { claimName, classProblems, deleteData, foreignClaims, hasOwnLabels, isForeign, releaseClaim } from "../../data";
 import type { KubePorts } from "../../ports";
 import { awaitJob, failureOf, holdUp, isRunning, lastExit, ownPods, readJob, removeJob, runJob } from "../snapshot";
@@ -125,7 +125,7 @@ async function startTrialJob(cluster: KubeCluster, task: TrialTask): Promise<Tri
 /** A reader that an interrupted update has left would also keep its member from opening the database. */
 async function removeJobs(cluster: KubeCluster): Promise<void> {
   const { spec } = cluster;
-  const readers = Array.from({ length: MOST_MEMBERS }, (_, ordinal) => readerJobName(memberName(spec, ordinal)));
+  const readers = Array.from({ length: MAX_REPLICAS }, (_, ordinal) => readerJobName(memberName(spec, ordinal)));
   await removeJob(cluster, restoreJobName(spec), ...readers);
 }
 

@@ -1,5 +1,5 @@
-import { type CodedProblem, codedProblem, keyName, recoveryClaimNames } from "../../../config";
-import { type Journal, type KubeCluster, MOST_MEMBERS, Refusal } from "../../cluster";
+import { type CodedProblem, codedProblem, keyName, MAX_REPLICAS, recoveryClaimNames } from "../../../config";
+import { type Journal, type KubeCluster, Refusal } from "../../cluster";
 import {
   anew,
   changeLedger,
@@ -28,7 +28,7 @@ export async function firstRestore(cluster: KubeCluster, ledger: Ledger): Promis
   const request = requestOf(spec, "restore");
   const { restoring } = ledger;
   if (!request && !restoring) return undefined;
-  const claims = await memberClaims(cluster, MOST_MEMBERS);
+  const claims = await memberClaims(cluster, MAX_REPLICAS);
   if (isPastReturn(restoring) && claims.length > 0) return restoring;
   if (!request) return undefined;
   const isUsed = entryFor(ledger, request) !== undefined;

@@ -1,5 +1,5 @@
-import { type EtcdSpec, isSnapshot, recoveryClaimNames, withoutToken } from "../../../config";
-import { type Cluster, MOST_MEMBERS, namedOrdinal, type Observation } from "../../cluster";
+import { type EtcdSpec, isSnapshot, MAX_REPLICAS, recoveryClaimNames, withoutToken } from "../../../config";
+import { type Cluster, namedOrdinal, type Observation } from "../../cluster";
 import { claimName, claimNames } from "../../data";
 import type { Ledger, Restore } from "../../requests";
 import { firstOf, readSurvivors } from "./survivors";
@@ -82,8 +82,8 @@ async function fromTheStart(observation: Observation, { token, members }: Restor
 
 /** Number of members up to the last one that has a volume. */
 export async function membersWithVolumes(cluster: Cluster): Promise<number> {
-  const claims = await memberClaims(cluster, MOST_MEMBERS);
-  return claimNames({ ...cluster.spec, replicas: MOST_MEMBERS }).findLastIndex((name) => claims.includes(name)) + 1;
+  const claims = await memberClaims(cluster, MAX_REPLICAS);
+  return claimNames({ ...cluster.spec, replicas: MAX_REPLICAS }).findLastIndex((name) => claims.includes(name)) + 1;
 }
 
 /** The ledger's record, corrected for volumes that no longer exist. */

@@ -7,7 +7,7 @@ import {
   httpEndpointsOf,
   httpPortOf,
   keyName,
-  memberName,
+  memberNames,
   type ServiceSpec,
 } from "../../../config";
 import type { VisibleClient } from "../../applications";
@@ -62,9 +62,7 @@ function memberOf(host: string, { name, namespace }: EtcdSpec): { ordinal: numbe
 
 /** A client with several endpoints keeps working with the remaining ones. */
 function memberCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
-  const leaving = Array.from({ length: previous.replicas }, (_, ordinal) => memberName(spec, ordinal)).slice(
-    spec.replicas,
-  );
+  const leaving = memberNames({ ...spec, replicas: previous.replicas }).slice(spec.replicas);
   if (leaving.length === 0) return [];
   const hits = async (client: VisibleClient): Promise<boolean> => {
     const ordinals = (await client.endpoints()).map(({ host }) => memberOf(host, spec)?.ordinal ?? 0);

@@ -81,6 +81,11 @@ export function codedProblem(code: FailureCode | null, ...details: Parameters<ty
   return { code, ...problem(...details) };
 }
 
+/** For a prerequisite that does not exist, and that the program may still create. */
+export function missingProblem(...details: Parameters<typeof problem>): CodedProblem {
+  return { ...codedProblem("ETCD_PREREQUISITE_MISSING", ...details), missing: true };
+}
+
 export function withoutCode(found: ConfigProblem): CodedProblem {
   return { ...found, code: null };
 }

@@ -25,7 +25,15 @@ export type { CheckName } from "./check-names";
 export * from "./common-metadata";
 export { calendarOf, longestPause } from "./cron";
 export { amountProblems, caProblems, excessIn, FEWER_CAS, shapeProblems } from "./excess";
-export { CodedError, type CodedProblem, codedProblem, type FailureCode, withCode, withoutCode } from "./failure-codes";
+export {
+  CodedError,
+  type CodedProblem,
+  codedProblem,
+  type FailureCode,
+  missingProblem,
+  withCode,
+  withoutCode,
+} from "./failure-codes";
 export {
   canonicalIp,
   durationMinutes,

@@ -14,17 +14,11 @@ let protectsMigration = false;
 
 /** Must stay synchronous: Pulumi does not wait for it before it calls other methods. */
 export function configureAccess(request: pulumi.dynamic.ConfigureRequest): void {
-  const setting = (key: keyof ProviderSettings) => {
+  access = {};
+  for (const key of ["kubeconfig", "context", "cluster", "clusterIdentifier", "deleteUnreachable"] as const) {
     const value = settingText(request.config.get(`kubernetes:${key}`));
-    return value === undefined ? {} : { [key]: value };
-  };
-  access = {
-    ...setting("kubeconfig"),
-    ...setting("context"),
-    ...setting("cluster"),
-    ...setting("clusterIdentifier"),
-    ...setting("deleteUnreachable"),
-  };
+    if (value !== undefined) access[key] = value;
+  }
   // A key without a prefix is looked up under the project's name.
   protectsMigration = ["etcd:", ""].some(
     (prefix) =>

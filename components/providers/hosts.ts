@@ -20,12 +20,7 @@ import { type PrerequisitesInputs, prerequisites } from "./prerequisites";
 import { EngineReport } from "./report";
 import { Command, type Session } from "./session";
 
-interface HostsInputs
-  extends AwaitingInputs,
-    Omit<engine.Stored, "spec">,
-    engine.VersionInputs,
-    engine.UserInputs,
-    engine.PeerInputs {
+interface HostsInputs extends AwaitingInputs, Omit<engine.Stored, "spec">, engine.KeptInputs {
   owner: string;
   /** See `HostsRequest`. Absent if there are none. */
   applications?: engine.HandedClients | undefined;
@@ -180,34 +175,20 @@ function mayRun(olds: Partial<HostsInputs>, { access }: Pick<HostsInputs, "acces
   return olds.spec !== undefined || access?.adopt !== undefined;
 }
 
-function requestOf(
-  olds: Partial<HostsInputs>,
-  {
-    spec,
-    access,
-    owner,
-    ca,
-    leaves = {},
-    formerLeaves,
-    ownServer,
-    adopting,
-    applications,
-    last,
-    issuedWith,
-  }: HostsInputs,
-): engine.HostsRequest {
+function requestOf(olds: Partial<HostsInputs>, news: HostsInputs): engine.HostsRequest {
+  const { spec, access, owner, ca, leaves = {}, formerLeaves, last, issuedWith } = news;
   const adopt = typeof access.adopt === "string" ? access.adopt : undefined;
   return {
     spec,
     ...claimOf(olds, { owner, adopt }),
     leaves,
     formerLeaves,
-    ownServer: ifKnown(ownServer),
-    applications: knownApplications(applications),
+    ownServer: ifKnown(news.ownServer),
+    applications: knownApplications(news.applications),
     earlierApplications: last?.applications,
     revocations: last?.revocations,
     areSupplied: issuedWith === undefined,
-    ...ifKnown(adopting),
+    ...ifKnown(news.adopting),
     isCaSupplied: issuedWith !== "tls.ca",
     ca,
     acceptChanges: access.acceptChanges,

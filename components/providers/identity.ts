@@ -9,10 +9,9 @@ import { holder } from "./access";
 import { isReadOnlyPreview } from "./account";
 import { type CommonInputs, ifKnown, isUnknown, type Methods } from "./base";
 import { findFailedWrites } from "./failed-writes";
-import { assertNamespaceStays } from "./namespace-deletion";
+import { assertNamespaceStays, namespaceRefusal } from "./namespace-deletion";
 import type { ProviderPorts } from "./ports";
 import { checkRoute, claimPlace, type Preflight } from "./preflight";
-import { namespaceRefusal } from "./replacements";
 
 interface IdentityInputs extends CommonInputs, Preflight, engine.Facts, ScriptEdition {
   /** Organization, project and stack: the human-readable name of the owner. */

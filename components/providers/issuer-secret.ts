@@ -1,16 +1,15 @@
-import { CodedError, type IssuerSpec, movedCaProblem, same, withoutCode } from "../../config";
+import { CodedError, movedCaProblem, same, withoutCode } from "../../config";
 import { type ExistingObjects, issuer as engine, Refusal, releaseIssuedSecret } from "../../engine/driver";
 import { renderOwnedIssuer } from "../../manifests";
 import { ISSUER_LOSS } from "../state/deletable-namespace";
 import { renamedText } from "../state/renamed";
-import { ifKnown, isUnknown } from "./base";
+import { type CommonInputs, ifKnown, isUnknown, type Methods } from "./base";
 import type { Connection } from "./connection";
 import { findFailedWrites } from "./failed-writes";
 import { type HeldSecret, secretMethods } from "./held-secret";
-import { assertNamespaceStays } from "./namespace-deletion";
+import { assertNamespaceStays, namespaceRefusal } from "./namespace-deletion";
 import type { ProviderPorts } from "./ports";
 import { checkRoute, type Preflight } from "./preflight";
-import { namespaceRefusal } from "./replacements";
 import type { Route } from "./route";
 
 /** How the issuer's previous generation reached Kubernetes. `connection` is only set if it has no `route`. */
@@ -19,14 +18,7 @@ export interface FormerRoute extends Pick<Preflight, "route"> {
   connection?: Connection | undefined;
 }
 
-interface IssuerInputs extends HeldSecret, Preflight {
-  issuer: IssuerSpec;
-  /** The config path of the issuer's settings. */
-  path: string;
-  /** Absent for a cluster's own issuer, because Identity has already checked the owner. */
-  stack?: string;
-  /** Whether the program may create cert-manager, or the issuer that signs the CA. */
-  awaits?: boolean;
+interface IssuerInputs extends HeldSecret, Preflight, engine.Declared {
   /** The URN under which the state has this issuer's key. */
   knownAs?: string;
   /** Present if the state has only other generations. `check` removes it from the inputs. */
@@ -109,3 +101,12 @@ function isOutdated(stored: Route | undefined, route: Route | undefined): boolea
   const essence = ({ provider, cluster, identifier }: Route): unknown[] => [provider?.urn, cluster, identifier];
   return stored !== undefined && route !== undefined && !same(essence(stored), essence(route));
 }
+
+/** Guards the key of an `EtcdIssuer`: it depends on the issuer's objects, so Pulumi deletes it before any of them. */
+export const issuerUse: Methods<CommonInputs & engine.NamedIssuer, ProviderPorts> = {
+  id: ({ namespace, secretName }) => `${namespace}/${secretName}`,
+  replacing: ["kind", "namespace", "secretName"],
+  check: async () => ({}),
+  diff: () => false,
+  delete: engine.assertUnused,
+};

@@ -1,14 +1,12 @@
 import { access, early } from "../../engine/driver";
 import { announceOtherUpdate } from "./announce";
 import { authentication } from "./authentication";
-import type { AwaitingInputs } from "./base";
-import { type CommonInputs, provider } from "./base";
+import { type AwaitingInputs, type CommonInputs, provider } from "./base";
 import { clientFiles } from "./client-files";
 import { copiedSecret } from "./copied-secret";
 import { certificateSecret } from "./held-secret";
 import { identity } from "./identity";
-import { issuerSecret } from "./issuer-secret";
-import { issuerUse } from "./issuer-use";
+import { issuerSecret, issuerUse } from "./issuer-secret";
 import { leafSecret } from "./leaf-secret";
 import { membership } from "./membership";
 import { migration } from "./migration";

@@ -1,11 +1,10 @@
 import { CodedError, type EtcdSpec } from "../../config";
 import { identity } from "../../engine/driver";
+import type { WorkloadPlace } from "../../engine/ports";
 import { fullName, OWNER } from "../../manifests";
 import { isOwnerByName } from "../upgrade/unrecorded";
 import type { CommonInputs, Methods } from "./base";
 import type { ProviderPorts } from "./ports";
-
-type Place = Pick<EtcdSpec, "name" | "namespace" | "workload">;
 
 interface Owned extends CommonInputs {
   /** The owner annotation that this stack writes. */
@@ -18,7 +17,7 @@ interface Owned extends CommonInputs {
  */
 export async function assertStillOwner(
   ports: ProviderPorts,
-  place: Place,
+  place: WorkloadPlace,
   { owner, resourceUrn }: Owned,
 ): Promise<void> {
   const workload = await ports.kube.workload(place as EtcdSpec);
@@ -34,7 +33,7 @@ export async function assertStillOwner(
 }
 
 /** Guards the objects that Pulumi deletes before Membership, which guards all others. */
-export const ownership: Methods<Owned & { place: Place }, ProviderPorts> = {
+export const ownership: Methods<Owned & { place: WorkloadPlace }, ProviderPorts> = {
   id: ({ place }) => `${place.namespace}/${place.name}`,
   check: async () => ({}),
   diff: (olds, news) => olds.owner !== news.owner || JSON.stringify(olds.place) !== JSON.stringify(news.place),

@@ -14,7 +14,7 @@ import { access, early } from "../../engine/driver";
 import type { KubePorts } from "../../engine/ports";
 import { configuredAccess } from "./access";
 import { isReadOnlyPreview } from "./account";
-import { isUnknown, type Viewing } from "./base";
+import { type CommonInputs, isUnknown, type Viewing } from "./base";
 import { assertSameCluster, type Connection, WrongGuess } from "./connection";
 import { endWithEngine } from "./engine-connection";
 import { EngineReport } from "./report";
@@ -35,13 +35,7 @@ export interface ProviderPorts extends KubePorts, Viewing {
   report: Pick<EngineReport, keyof EngineReport>;
 }
 
-interface Resource {
-  resourceUrn: string;
-  connection?: Connection;
-  dryRun?: boolean;
-  spec?: EtcdSpec;
-  coming?: EtcdSpec;
-}
+type Resource = Pick<CommonInputs, "resourceUrn" | "connection" | "dryRun" | "coming"> & { spec?: EtcdSpec };
 
 /**
  * The engine's ports for a resource. Progress is reported in the resource's row. Throws `Refusal` if the explicit

@@ -3,8 +3,6 @@ import {
   type Cost,
   hasWork,
   prerequisites,
-  type RevocationRecord,
-  type SecretVersions,
   secondHalf,
   secrets,
   unknownCost,
@@ -14,25 +12,20 @@ import type { LastOperation, WorkloadChange } from "../state/outputs";
 import { declaredSpec, type RolloutSpec } from "../state/rollout-spec";
 import { holder } from "./access";
 import { announce } from "./announce";
-import { type AwaitingInputs, claimOf, ifKnown, isUnknown, UNKNOWN } from "./base";
+import { claimOf, ifKnown, isUnknown, UNKNOWN } from "./base";
 import { isReconnected } from "./connection";
 import { type LastRun, lastRun } from "./last-run";
 import type { ProviderPorts } from "./ports";
 import type { KubeMethods } from "./read-only";
 import type { Session } from "./session";
+import type { HalfInputs } from "./trust-bundle";
 
-interface RolloutInputs extends AwaitingInputs, LastRun {
+interface RolloutInputs extends HalfInputs, LastRun {
   spec: RolloutSpec;
-  /** The stack that owns the cluster, from Identity. */
-  owner: string;
   /** The previous owner from which to adopt the cluster. */
   adopt?: string;
   /** The trust bundle as it will be at the end of the update, without old CAs, PEM. It comes from TrustBundle. */
   settled?: string;
-  /** The cluster's own CA, PEM. */
-  ca?: string;
-  /** Identifies the private key of that CA. */
-  caKey?: string;
   /**
    * Fingerprints of the certificates that cert-manager does not issue, by alias. In a preview, those being reissued are
    * unknown. A string means that the whole map is unknown.
@@ -42,10 +35,6 @@ interface RolloutInputs extends AwaitingInputs, LastRun {
   formerLeaf?: PemLeaf;
   /** The spec of the last finished update, if it had a restore. It outlives this resource, which a refresh may remove. */
   lastRestore?: EtcdSpec;
-  /** The copy that Membership has stored. */
-  lastRevocations?: RevocationRecord;
-  /** The versions of the users' Secrets that Authentication has stored. */
-  lastPasswords?: SecretVersions;
   /** The steps of this rollout. Set by `check`, as are the fields below except `workloadChange`. */
   plan?: string[];
   operation?: LastOperation["operation"];

@@ -7,26 +7,23 @@ import { type AwaitingInputs, claimOf, ifKnown, isUnknown } from "./base";
 import type { KubeMethods } from "./read-only";
 import type { Session } from "./session";
 
-interface TrustInputs extends AwaitingInputs {
+/** The inputs that Rollout has, too. */
+export interface HalfInputs extends AwaitingInputs {
+  /** The stack that owns the cluster, from Identity. */
   owner: string;
   /** The cluster's own CA, PEM. */
   ca?: string;
-  /** Identifies its key. */
+  /** Identifies the private key of that CA. */
   caKey?: string;
   /** The copy that Membership has stored. */
   lastRevocations?: RevocationRecord;
   /** The versions of the users' Secrets that Authentication has stored. */
   lastPasswords?: SecretVersions;
-  /** Set by `check`, as are the fields below: the plan for the trust bundle. */
+}
+
+interface TrustInputs extends HalfInputs, Omit<firstHalf.Facts, "ca"> {
+  /** Set by `check`, as are the facts: the plan for the trust bundle. */
   plan?: string[];
-  /** Revision of the final trust bundle, if a preview can know it. */
-  expected?: string;
-  /** Whether the ConfigMap exists. */
-  present?: boolean;
-  /** Whether some members do not trust all CAs of the bundle yet. */
-  unfinished?: boolean;
-  /** Whether `settled` was computed while an issuer could not be queried, so that it keeps every CA. */
-  isProvisional?: boolean | undefined;
   /** Identifies this instance of the resource. */
   instance?: string;
   /** Outputs, as in `TrustOutcome`. `settled` is the stored name of `finalCas`. */

@@ -13,8 +13,7 @@ export {
   type Running,
   type Update,
 } from "./action";
-export { restartingAll } from "./must-restart";
-export { withNewVolumes } from "./new-volumes";
+export { restartingAll, withNewVolumes } from "./predictions";
 export {
   type HandedClients,
   hasMaterial,

@@ -1,4 +1,4 @@
-import type { CodedProblem } from "../../config";
+import { type CodedProblem, codedProblem } from "../../config";
 import { LONGEST_CLOCK_WAIT_MS } from "../certificates";
 import { platformPorts } from "../cluster";
 import type { Ports } from "../ports";
@@ -42,10 +42,7 @@ function difference(aheadMs: number): string {
  */
 export function lateClockProblem({ aheadMs }: ClockSkew): CodedProblem | undefined {
   if (-aheadMs <= LONGEST_CLOCK_WAIT_MS) return undefined;
-  return {
-    code: "ETCD_CLOCK_SKEW",
-    path: "etcd:tls",
-    rule: `the update issues certificates, but the clock of this machine is ${difference(aheadMs)} the cluster's: this machine would consider the new certificates not valid yet, and the update would stop half-way`,
-    fix: "Correct the clock of this machine, then run the update again",
-  };
+  const rule = `the update issues certificates, but the clock of this machine is ${difference(aheadMs)} the cluster's: this machine would consider the new certificates not valid yet, and the update would stop half-way`;
+  const fix = "Correct the clock of this machine, then run the update again";
+  return codedProblem("ETCD_CLOCK_SKEW", "tls", undefined, rule, fix);
 }

@@ -1,4 +1,4 @@
-import type { AddedMetadata, CodedProblem } from "../../config";
+import { type AddedMetadata, type CodedProblem, codedProblem } from "../../config";
 import { fullName, type KubeObject, OWNER, objectKey, PATCH_FIELD_MANAGER, pulumiId } from "../../manifests";
 import { managersOf, refuse } from "../cluster";
 import { type KubePorts, tolerate } from "../ports";
@@ -110,11 +110,7 @@ function describe(live: KubeObject, wanted: KubeObject): ExistingObject {
 function foreign(object: KubeObject): CodedProblem {
   // The members may be running in it, so never suggest deleting it.
   if (object.kind === "Namespace") return foreignNamespace(object.metadata.name);
-  return {
-    code: "ETCD_NAME_IN_USE",
-    path: "etcd:name",
-    value: labelOf(object, "app.kubernetes.io/instance"),
-    rule: `${fullName(object)} already exists, and this component did not create it`,
-    fix: "Choose another name or namespace, or delete that object if nothing needs it",
-  };
+  const rule = `${fullName(object)} already exists, and this component did not create it`;
+  const fix = "Choose another name or namespace, or delete that object if nothing needs it";
+  return codedProblem("ETCD_NAME_IN_USE", "name", labelOf(object, "app.kubernetes.io/instance"), rule, fix);
 }

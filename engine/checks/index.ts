@@ -41,8 +41,8 @@ export {
   assertPermissions,
   assertSecretPermissions,
   mayOnlyRead,
-  missingPermissionsProblem,
   otherClassProblems,
+  permissionProblems,
   volumePermissionsProblems,
 } from "./permissions";
 export { placementWarnings } from "./placement";

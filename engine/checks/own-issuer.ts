@@ -5,6 +5,7 @@ import {
   issuerName,
   joinPath,
   keyName,
+  missingProblem,
   ownIssuerOf,
   pathName,
   terms,
@@ -14,7 +15,7 @@ import { issueDeadlineMs, notReady } from "../certificates";
 import { FatalError, type KubeCluster } from "../cluster";
 import type { KubePorts } from "../ports";
 import { noCertManager, outageText, ownIssuerPermissions, toleratedOutages } from "../sources";
-import { missingPermissionsProblem } from "./permissions";
+import { permissionProblems } from "./permissions";
 
 /**
  * Problems that prevent creating an issuer. `path`: its location in the config. `isIssued`: its CA does not need signing
@@ -26,14 +27,12 @@ export async function ownIssuerProblems(
   path: string,
   isIssued = false,
 ): Promise<CodedProblem[]> {
-  const { namespace } = issuer;
-  const [isServed, missing] = await Promise.all([
+  const [isServed, lacking] = await Promise.all([
     kube.serves(CERT_MANAGER, "Certificate"),
-    kube.missingPermissions(ownIssuerPermissions(issuer)),
+    permissionProblems(kube, issuer.namespace, ownIssuerPermissions(issuer)),
   ]);
   if (!isServed) return [noCertManager(path || "kind")];
-  const lacking = missingPermissionsProblem(namespace, missing);
-  if (lacking) return [lacking];
+  if (lacking.length > 0) return lacking;
   return isIssued ? [] : missingParent(kube, issuer, path);
 }
 
@@ -43,18 +42,7 @@ async function missingParent(kube: KubePorts["kube"], issuer: IssuerSpec, path: 
   if (await kube.issuer(parent.kind, namespace, parent.name, parent.apiGroup)) return [];
   const rule = `${parent.kind} ${parent.kind === "Issuer" ? `${namespace}/` : ""}${parent.name} does not exist`;
   const fix = "Create it first, correct its name or kind, or leave issuerRef out for a self-signed CA";
-  return [
-    {
-      ...codedProblem(
-        "ETCD_PREREQUISITE_MISSING",
-        joinPath(joinPath(path, "issuerRef"), "name"),
-        parent.name,
-        rule,
-        fix,
-      ),
-      missing: true,
-    },
-  ];
+  return [missingProblem(joinPath(joinPath(path, "issuerRef"), "name"), parent.name, rule, fix)];
 }
 
 /** Two stacks with the same issuer would delete each other's CA. `stack`: the stack that is about to create the issuer. */

@@ -1,4 +1,4 @@
-import { type CodedProblem, dataSource, type EtcdSpec, keyName, terms } from "../../config";
+import { type CodedProblem, codedProblem, dataSource, type EtcdSpec, keyName, terms } from "../../config";
 import { OWNER } from "../../manifests";
 import { isBeingDeleted, isMigrated, type KubeCluster, Refusal, refuse } from "../cluster";
 import type { KubePorts, LiveWorkload, WorkloadPlace } from "../ports";
@@ -79,13 +79,9 @@ export async function assertOwnNamespace(ports: KubePorts, { namespace, name }: 
 }
 
 export function foreignNamespace(namespace: string): CodedProblem {
-  return {
-    code: "ETCD_NAME_IN_USE",
-    path: "etcd:createNamespace",
-    value: true,
-    rule: `the namespace ${namespace} already exists, and this cluster did not create it`,
-    fix: `Set ${keyName("createNamespace")} to false to use the existing namespace, or choose another one in ${keyName("namespace")}`,
-  };
+  const rule = `the namespace ${namespace} already exists, and this cluster did not create it`;
+  const fix = `Set ${keyName("createNamespace")} to false to use the existing namespace, or choose another one in ${keyName("namespace")}`;
+  return codedProblem("ETCD_NAME_IN_USE", "createNamespace", true, rule, fix);
 }
 
 /**
@@ -106,13 +102,9 @@ export function checkOwnership(
   // The first update of a restored or migrated cluster may have been interrupted.
   const isGrowing = mayBeRestoring(spec, live) || !isMigrated(live, spec);
   if (live.replicas !== spec.replicas && !isGrowing && !previous) {
-    problems.push({
-      code: "ETCD_WORKLOAD_MISMATCH",
-      path: "etcd:replicas",
-      value: spec.replicas,
-      rule: `the running cluster has ${live.replicas} members`,
-      fix: `Set it to ${live.replicas} to adopt the cluster, and change it in the next update`,
-    });
+    const rule = `the running cluster has ${live.replicas} members`;
+    const fix = `Set it to ${live.replicas} to adopt the cluster, and change it in the next update`;
+    problems.push(codedProblem("ETCD_WORKLOAD_MISMATCH", "replicas", spec.replicas, rule, fix));
   }
   return problems;
 }
@@ -131,13 +123,9 @@ function foreign(
   const namesake = owner !== undefined && stackOf(owner) === stackOf(claim.owner);
   const belongs = owner ?? "somebody else (it has no owner annotation)";
   const adopt = owner ? `. To adopt the cluster, set ${keyName("adopt")} to "${idOf(owner) ?? owner}"` : "";
-  return {
-    code: "ETCD_NAME_IN_USE",
-    path: "etcd:name",
-    value: spec.name,
-    rule: `${kind} ${spec.namespace}/${spec.name} already exists and belongs to ${belongs}${namesake ? ", a stack of the same name with another state" : ""}`,
-    fix: `${namesake ? `If you have renamed or moved the component, give it the aliases that ${terms().preview} names. Otherwise choose` : "Choose"} another name or namespace${adopt}`,
-  };
+  const rule = `${kind} ${spec.namespace}/${spec.name} already exists and belongs to ${belongs}${namesake ? ", a stack of the same name with another state" : ""}`;
+  const fix = `${namesake ? `If you have renamed or moved the component, give it the aliases that ${terms().preview} names. Otherwise choose` : "Choose"} another name or namespace${adopt}`;
+  return codedProblem("ETCD_NAME_IN_USE", "name", spec.name, rule, fix);
 }
 
 /** Runs `checkOwnership` on the current workload, and throws `Refusal`. Returns whether a workload exists. */
@@ -151,11 +139,7 @@ export async function refuseForeign(cluster: KubeCluster, claim: OwnerClaim, pre
 /** The workload was recreated without the engine's annotations, so it does not show the TLS settings of its pods. */
 function recreatedByOthers({ name, namespace }: EtcdSpec, { kind }: LiveWorkload): CodedProblem {
   const object = `${kind} ${namespace}/${name}`;
-  return {
-    code: "ETCD_WORKLOAD_MISMATCH",
-    path: "etcd:name",
-    value: name,
-    rule: `${terms().state} has this cluster, but somebody has recreated its ${object} without the annotations of this stack`,
-    fix: `Delete this object, but keep its pods (kubectl -n ${namespace} delete ${kind.toLowerCase()} ${name} --cascade=orphan), and recreate it for these pods: run ${terms().recreate}. If it is another cluster, choose another name or namespace`,
-  };
+  const rule = `${terms().state} has this cluster, but somebody has recreated its ${object} without the annotations of this stack`;
+  const fix = `Delete this object, but keep its pods (kubectl -n ${namespace} delete ${kind.toLowerCase()} ${name} --cascade=orphan), and recreate it for these pods: run ${terms().recreate}. If it is another cluster, choose another name or namespace`;
+  return codedProblem("ETCD_WORKLOAD_MISMATCH", "name", name, rule, fix);
 }

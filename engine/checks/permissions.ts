@@ -1,4 +1,11 @@
-import { type CodedProblem, dataSource, type EtcdSpec, type SnapshotPlace, type TlsSpec } from "../../config";
+import {
+  type CodedProblem,
+  codedProblem,
+  dataSource,
+  type EtcdSpec,
+  type SnapshotPlace,
+  type TlsSpec,
+} from "../../config";
 import { restartPermissions } from "../applications";
 import { type KubeCluster, refuse } from "../cluster";
 import { classProblems } from "../data";
@@ -58,11 +65,7 @@ export async function checkPermissions({ ports, spec }: KubeCluster, previous?: 
     ...(previous ? neededPermissions({ ...spec, tls: { ...previous, applications: [] } }) : []),
   ];
   const distinct = new Map(needed.map((permission) => [JSON.stringify(permission), permission]));
-  const problem = missingPermissionsProblem(
-    spec.namespace,
-    await ports.kube.missingPermissions([...distinct.values()]),
-  );
-  return problem ? [problem] : [];
+  return permissionProblems(ports.kube, spec.namespace, [...distinct.values()]);
 }
 
 /**
@@ -87,15 +90,17 @@ export async function mayOnlyRead({ kube }: Pick<KubePorts, "kube">, namespace: 
   return missing.length === writes.length && missing.every(({ verb }) => verb !== "list");
 }
 
-export function missingPermissionsProblem(namespace: string, missing: RbacPermission[]): CodedProblem | undefined {
-  if (missing.length === 0) return undefined;
-  return {
-    code: "ETCD_KUBE_FORBIDDEN",
-    path: "etcd:namespace",
-    value: namespace,
-    rule: `the user of the kubeconfig context may not ${describe(missing)}`,
-    fix: `Grant these permissions as in ${MANIFEST} of pulumi-etcd, or use another context`,
-  };
+/** One problem for all of these permissions that the account lacks. */
+export async function permissionProblems(
+  api: Pick<KubePorts["kube"], "missingPermissions">,
+  namespace: string,
+  needed: RbacPermission[],
+): Promise<CodedProblem[]> {
+  const missing = await api.missingPermissions(needed);
+  if (missing.length === 0) return [];
+  const rule = `the user of the kubeconfig context may not ${describe(missing)}`;
+  const fix = `Grant these permissions as in ${MANIFEST} of pulumi-etcd, or use another context`;
+  return [codedProblem("ETCD_KUBE_FORBIDDEN", "namespace", namespace, rule, fix)];
 }
 
 /** Like `checkPermissions`, but throws `Refusal`. */
@@ -110,10 +115,8 @@ function describe(permissions: RbacPermission[]): string {
     const name = [group ? `${plural}.${group}` : plural, subresource].filter(Boolean).join("/");
     return namespace === undefined ? `${name} in the whole cluster` : name;
   };
-  const verbs = new Map<string, string[]>();
-  for (const permission of permissions)
-    verbs.set(nameOf(permission), [...(verbs.get(nameOf(permission)) ?? []), permission.verb]);
-  return [...verbs].map(([name, list]) => `${list.join(", ")} ${name}`).join("; ");
+  const groups = [...Map.groupBy(permissions, nameOf)];
+  return groups.map(([name, group]) => `${group.map(({ verb }) => verb).join(", ")} ${name}`).join("; ");
 }
 
 /** Throws `Refusal` if the user may not write Secrets. */
@@ -133,8 +136,7 @@ export async function otherClassProblems(cluster: KubeCluster): Promise<CodedPro
 
 async function verbProblems({ ports, spec }: KubeCluster, resource: string, verbs: string[]): Promise<CodedProblem[]> {
   const permissions: RbacPermission[] = verbs.map((verb) => ({ group: "", resource, verb, namespace: spec.namespace }));
-  const problem = missingPermissionsProblem(spec.namespace, await ports.kube.missingPermissions(permissions));
-  return problem ? [problem] : [];
+  return permissionProblems(ports.kube, spec.namespace, permissions);
 }
 
 function readsSecret({ s3, remote }: Pick<SnapshotPlace, "s3" | "remote"> = {}): boolean {

@@ -1,4 +1,4 @@
-import type { CodedProblem, EtcdSpec } from "../../config";
+import { type CodedProblem, codedProblem, type EtcdSpec, missingProblem } from "../../config";
 import { POD_MONITOR, PROMETHEUS_RULE, WORKLOAD_API_VERSION } from "../../manifests";
 import { issueDeadlineMs } from "../certificates";
 import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
@@ -47,7 +47,7 @@ export function isNeededLater({ path, missing }: CodedProblem, { backup }: EtcdS
 async function missingObjects(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { auth, tls, namespace } = cluster.spec;
   const named = (tls?.trustedCAs ?? []).flatMap((ca, index) => {
-    const path = `etcd:tls.trustedCAs[${index}]`;
+    const path = `tls.trustedCAs[${index}]`;
     if ("pem" in ca) return [];
     return [
       "secret" in ca
@@ -55,18 +55,14 @@ async function missingObjects(cluster: KubeCluster): Promise<CodedProblem[]> {
         : { path, kind: "ConfigMap", name: ca.configMap.name },
     ];
   });
-  if (auth) named.push({ path: "etcd:auth.secretName", kind: "Secret", name: auth.secretName });
-  if (auth?.jwt) named.push({ path: "etcd:auth.jwt.secretName", kind: "Secret", name: auth.jwt.secretName });
+  if (auth) named.push({ path: "auth.secretName", kind: "Secret", name: auth.secretName });
+  if (auth?.jwt) named.push({ path: "auth.jwt.secretName", kind: "Secret", name: auth.jwt.secretName });
   const found = await Promise.all(named.map(({ kind, name }) => cluster.get("v1", kind, name)));
   return named
     .filter((_, index) => !found[index])
-    .map(({ path, kind, name }) => ({
-      code: "ETCD_PREREQUISITE_MISSING",
-      path,
-      rule: `${kind} ${namespace}/${name} does not exist`,
-      fix: "Create it",
-      missing: true,
-    }));
+    .map(({ path, kind, name }) =>
+      missingProblem(path, undefined, `${kind} ${namespace}/${name} does not exist`, "Create it"),
+    );
 }
 
 /** A new host has no SSH server or etcd binary until its first boot has finished. */
@@ -76,15 +72,8 @@ async function unreadyHosts({ platform }: Cluster): Promise<CodedProblem[]> {
     return [];
   } catch (error) {
     const rule = expected(error, "no-answer", "other").message.replaceAll("\n", "; ");
-    return [
-      {
-        code: "ETCD_HOST_UNREACHABLE",
-        path: "etcd:hosts",
-        rule,
-        fix: "Wait until the hosts have started",
-        missing: true,
-      },
-    ];
+    const fix = "Wait until the hosts have started";
+    return [{ ...codedProblem("ETCD_HOST_UNREACHABLE", "hosts", undefined, rule, fix), missing: true }];
   }
 }
 
@@ -114,16 +103,9 @@ export async function awaitPrerequisites(cluster: Cluster): Promise<void> {
 async function checkWorkloadKind({ ports, spec }: KubeCluster): Promise<CodedProblem[]> {
   const { kind } = spec.workload;
   if (await ports.kube.serves(WORKLOAD_API_VERSION[kind], kind)) return [];
-  return [
-    {
-      code: "ETCD_PREREQUISITE_MISSING",
-      path: "etcd:workload",
-      value: kind,
-      rule: `the cluster does not serve ${WORKLOAD_API_VERSION[kind]} ${kind}: its CustomResourceDefinition is not installed`,
-      fix: "Install KubeDB's PetSet operator with its CRDs, or use the workload StatefulSet",
-      missing: true,
-    },
-  ];
+  const rule = `the cluster does not serve ${WORKLOAD_API_VERSION[kind]} ${kind}: its CustomResourceDefinition is not installed`;
+  const fix = "Install KubeDB's PetSet operator with its CRDs, or use the workload StatefulSet";
+  return [missingProblem("workload", kind, rule, fix)];
 }
 
 async function checkMonitoring({ ports, spec }: KubeCluster): Promise<CodedProblem[]> {
@@ -133,7 +115,7 @@ async function checkMonitoring({ ports, spec }: KubeCluster): Promise<CodedProbl
     if (!spec.monitoring?.[key] || (await ports.kube.serves(apiVersion, kind))) return [];
     const rule = `the cluster does not serve ${apiVersion} ${kind}: its CustomResourceDefinition is not installed`;
     const fix = "Install the Prometheus Operator, or leave the key out";
-    return [{ code: "ETCD_PREREQUISITE_MISSING", path: `etcd:monitoring.${key}`, rule, fix, missing: true }];
+    return [missingProblem(`monitoring.${key}`, undefined, rule, fix)];
   });
   return (await Promise.all(problems)).flat();
 }

@@ -1,4 +1,4 @@
-import { type CodedProblem, type EtcdSpec, terms } from "../../config";
+import { type CodedProblem, codedProblem, type EtcdSpec, terms } from "../../config";
 import { PLAIN, renderWorkload } from "../../manifests";
 import { contains, withTemplateStorage } from "../cluster";
 import type { LiveWorkload } from "../ports";
@@ -35,15 +35,10 @@ export function checkReplacement(
   const current = (live.object.spec ?? {}) as Record<string, unknown>;
   const differing = FIXED_FIELDS.filter((field) => !contains(current[field], rendered[field]));
   if (differing.length === 0) return [];
-  return [
-    {
-      code: "ETCD_WORKLOAD_MISMATCH",
-      path: "etcd:name",
-      value: spec.name,
-      rule: `${live.kind} ${spec.namespace}/${spec.name} differs in ${differing.map((field) => `spec.${field}`).join(", ")}, which cannot be changed in place: ${terms().applier} would replace it and stop every member`,
-      fix: "Return to the version of pulumi-etcd that created it, or undo the edit. For another layout, create another cluster in its own stack and move the data",
-    },
-  ];
+  const rule = `${live.kind} ${spec.namespace}/${spec.name} differs in ${differing.map((field) => `spec.${field}`).join(", ")}, which cannot be changed in place: ${terms().applier} would replace it and stop every member`;
+  const fix =
+    "Return to the version of pulumi-etcd that created it, or undo the edit. For another layout, create another cluster in its own stack and move the data";
+  return [codedProblem("ETCD_WORKLOAD_MISMATCH", "name", spec.name, rule, fix)];
 }
 
 function otherStorage(

@@ -3,6 +3,7 @@ import {
   type CodedProblem,
   codedProblem,
   keyName,
+  missingProblem,
   orFault,
   type RemoteSpec,
   readCas,
@@ -143,5 +144,5 @@ async function objectProblems(
   const object = await cluster.get("v1", kind, name);
   if (object) return contentProblems({ ...object, kind });
   const rule = `there is no such ${kind} in the namespace ${cluster.spec.namespace}`;
-  return [{ ...codedProblem("ETCD_PREREQUISITE_MISSING", key, name, rule, fix), missing: true }];
+  return [missingProblem(key, name, rule, fix)];
 }

@@ -1,4 +1,11 @@
-import { type CodedProblem, clientServiceName, type EtcdSpec, headlessServiceName, terms } from "../../config";
+import {
+  type CodedProblem,
+  clientServiceName,
+  codedProblem,
+  type EtcdSpec,
+  headlessServiceName,
+  terms,
+} from "../../config";
 import { type KubeCluster, refuse } from "../cluster";
 import { claimNames } from "../data";
 import { tolerate } from "../ports";
@@ -26,15 +33,9 @@ export async function findTraces(cluster: KubeCluster): Promise<Traces> {
  */
 export function wrongContextProblem(spec: EtcdSpec, { services, volumes }: Traces): CodedProblem[] {
   if (services || volumes) return [];
-  return [
-    {
-      code: "ETCD_WRONG_CONTEXT",
-      path: "etcd:name",
-      value: spec.name,
-      rule: `${terms().state} has a cluster that does not exist here: there is no ${spec.workload.kind}, Service or PersistentVolumeClaim of ${spec.namespace}/${spec.name}; is this the right context?`,
-      fix: `Set the right context (${terms().context}); if the cluster was deleted on purpose, run ${terms().recreate}`,
-    },
-  ];
+  const rule = `${terms().state} has a cluster that does not exist here: there is no ${spec.workload.kind}, Service or PersistentVolumeClaim of ${spec.namespace}/${spec.name}; is this the right context?`;
+  const fix = `Set the right context (${terms().context}); if the cluster was deleted on purpose, run ${terms().recreate}`;
+  return [codedProblem("ETCD_WRONG_CONTEXT", "name", spec.name, rule, fix)];
 }
 
 /** A note if somebody deleted the workload but its volumes exist. */

@@ -41,18 +41,12 @@ export interface TrustOutputs {
 /** Reads the outputs. If something is forbidden or damaged, the update does not fail: the outputs contain the error. */
 export async function trustOutputs(cluster: KubeCluster): Promise<TrustOutputs> {
   try {
-    return outputsOf(await readCertificateLifetimes(cluster));
+    const leaves = await readCertificateLifetimes(cluster);
+    const horizon = holdsUntil(leaves);
+    return { trustHoldsUntil: horizon ? new Date(horizon.at).toISOString() : "", trust: trustLines(leaves) };
   } catch (error) {
     return { trustHoldsUntil: "", trust: [`not known: ${expected(error, "forbidden", "invalid").message}`] };
   }
-}
-
-function outputsOf(leaves: LeafTerm[]): TrustOutputs {
-  const horizon = holdsUntil(leaves);
-  return {
-    trustHoldsUntil: horizon ? new Date(horizon.at).toISOString() : "",
-    trust: trustLines(leaves),
-  };
 }
 
 /** Empty if something is forbidden or damaged. */

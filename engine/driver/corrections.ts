@@ -37,7 +37,7 @@ export async function findCorrections(
   if (!place) return { backupClass };
   const left = new Cluster(ports, { ...spec, ...place });
   // The second half knows the old location only if an update got past it.
-  const isUnknown = recorded?.names.includes(fullName({ kind: place.workload.kind, metadata: place })) === false;
+  const isUnknown = recorded?.names.includes(workloadName(place)) === false;
   const attempt = isUnknown && isMoved(left.spec, spec) ? await findSeeded(left, { owner }, spec) : undefined;
   const found = { backupClass, seeded: attempt && { learner: attempt.seed?.learner?.id } };
   if (place.name !== spec.name || place.namespace !== spec.namespace) {
@@ -48,6 +48,10 @@ export async function findCorrections(
   if (backupClass === previous) return found;
   const remakes = await mustRemakeBackupClaim(new Cluster(ports, spec)).catch(tolerate("forbidden"));
   return { ...found, ...(remakes && { remakesBackupClaim: true }) };
+}
+
+export function workloadName(place: Place): string {
+  return fullName({ kind: place.workload.kind, metadata: place });
 }
 
 export function seededLine({ name, namespace, workload }: Place): string {
@@ -64,7 +68,7 @@ export async function assertUnmoved(
   { place, spec, recorded }: { place: Place; spec: EtcdSpec | undefined; recorded?: RecordedObjects | undefined },
 ): Promise<void> {
   if (previous.name === place.name && previous.namespace === place.namespace) return;
-  const workload = fullName({ kind: previous.workload.kind, metadata: previous });
+  const workload = workloadName(previous);
   if (recorded?.names.includes(workload) === false) return;
   if (!spec)
     return ports.report.warn?.(

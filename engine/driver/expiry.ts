@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../config";
-import { dueSentence, holdsUntil, keptTerms, type LeafTerm, readableLifetimes, WARN_MS, withCopies } from "../checks";
+import { dueSentence, keptTerms, type LeafTerm, readableLifetimes, WARN_MS, withCopies } from "../checks";
 import { type Cluster, isOnHosts, isOnKubernetes } from "../cluster";
 import { handedLifetimes } from "../hosts";
 import type { DriverFacts } from "./notice";
@@ -27,11 +27,6 @@ export async function lifetimesAfter(
   return renewals && (await keptBundle(cluster, renewals))
     ? keptTerms(await readLifetimes(cluster, facts), renewals)
     : [];
-}
-
-export function horizonOf(terms: LeafTerm[], now: number): FoundTrustExpiry | undefined {
-  const end = holdsUntil(terms);
-  return end && { at: end.at, now };
 }
 
 /** Early enough that a weekly update moves the stored date before the alert fires. */

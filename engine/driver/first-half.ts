@@ -6,7 +6,6 @@ import { withLiveBackupClaim } from "../data";
 import type { KubePorts } from "../ports";
 import {
   extendTrust,
-  idleFindings,
   isTrustDue,
   previewTrust,
   type TrustFacts,
@@ -22,7 +21,7 @@ import { awaitValidity } from "./validity";
 
 export { releaseTrustBundle as release } from "../certificates";
 export { readBundle } from "../cluster";
-export { isTrustDue as isDue };
+export { isTrustDue as isDue, type TrustFacts as Facts };
 
 export interface Request extends TrustRequest {
   /** See `identity.Facts`. */
@@ -48,7 +47,9 @@ export async function preview(
   const expected = isProvisional ? last.expected : finalCas && trustRevision(finalCas);
   const facts = { spec, ca, present: (await bundle) !== undefined, unfinished, expected, isProvisional };
   const isDue = isTrustDue(last, facts);
-  return { ...found, ...(!isDue && { ...idleFindings(found), plan: [] }), isDue, facts };
+  // Keep certificate lockouts: renewed Secrets are copied before the second half is checked, so it sees no change.
+  const lockouts = found.lockouts?.filter(({ kind }) => kind.startsWith("certificate/"));
+  return { ...found, ...(!isDue && { steps: [], notes: [], plan: [], lockouts }), isDue, facts };
 }
 
 /**

@@ -5,8 +5,7 @@ import { ANY_FAILURE, type HostsPorts, tolerate } from "../ports";
 import { carryOutHosts, type EarlierHosts, type Outcome, type Preview, previewHosts } from "../update";
 import type { DriverPorts } from "./access";
 import { type Finish, finishUpdate } from "./finish";
-import type { PlanSummary } from "./plan";
-import { reportPlan } from "./plan";
+import { type PlanSummary, reportPlan } from "./plan";
 import { type ClusterStatus, reportStatus } from "./status";
 import { awaitValidity } from "./validity";
 import { type Asked, hasWork } from "./work";
@@ -16,9 +15,7 @@ import { type Asked, hasWork } from "./work";
 export type { HandedClients } from "../action";
 export { destroyHosts as destroy, type HandedCertificates, type HandedLeaf, type HostsRequest } from "../hosts";
 export { assertSamePlace } from "../update";
-export { keepPeers, type PeerInputs } from "./hosts-peers";
-export { keepUser, type UserInputs } from "./hosts-user";
-export { keepVersion, type VersionInputs } from "./hosts-version";
+export { type KeptInputs, keepPeers, keepUser, keepVersion } from "./hosts-kept";
 
 type Ports = DriverPorts<HostsPorts>;
 

@@ -1,5 +1,5 @@
 import { type EtcdSpec, same } from "../../config";
-import { fullName, OWNER, objectsOf } from "../../manifests";
+import { OWNER, objectsOf } from "../../manifests";
 import {
   assertOwner,
   assertOwnNamespace,
@@ -21,11 +21,12 @@ import type { KubePorts, LiveWorkload } from "../ports";
 import { deployedVersion } from "../restarts";
 import { checkAtStart } from "../update";
 import type { DriverPorts } from "./access";
-import { assertUnmoved, type Corrections, findCorrections, type Place, seededLine } from "./corrections";
+import { assertUnmoved, type Corrections, findCorrections, type Place, seededLine, workloadName } from "./corrections";
 
 /* The start of an update on Kubernetes, before the driver writes any object. */
 
 export { ForeignOwner, isOurs } from "../checks";
+export { workloadName };
 
 /** What the driver stores from one update to the next. */
 export interface Facts extends Corrections {
@@ -129,10 +130,6 @@ export async function apply(
   if (reclaims) await reclaimFields(ports, place!);
   // The driver may write the workload in an update without a second half, for example after the stack is renamed.
   if (shares) await shareFields(ports, place!);
-}
-
-export function workloadName(place: Place): string {
-  return fullName({ kind: place.workload.kind, metadata: place });
 }
 
 function fieldOwners(ports: DriverPorts, workload: LiveWorkload | undefined, { place, spec, isPreview }: Claim): Facts {

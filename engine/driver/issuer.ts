@@ -19,20 +19,23 @@ import type { DriverPorts } from "./access";
 
 export type { NamedIssuer } from "../checks";
 
-interface IssuerRequest {
+export interface Declared {
   issuer: IssuerSpec;
   /** The config path of the issuer's settings. */
   path: string;
   /** Absent for a cluster's own issuer, whose owner is that of the cluster. */
-  stack: string | undefined;
+  stack?: string | undefined;
+  /** Whether the program may create cert-manager, or the issuer that signs the CA. */
+  awaits?: boolean | undefined;
+}
+
+interface IssuerRequest extends Declared {
   /** Whether the state lacks this generation. */
   isNew: boolean;
   /** The Secret of the generation that this one replaces. */
   replacedSecret: string | undefined;
   /** Whether the last update may have stopped before it created the objects. */
   wasStopped: boolean;
-  /** Whether the program may create cert-manager, or the issuer that signs the CA. */
-  awaits: boolean | undefined;
   isPreview: boolean | undefined;
   recorded: RecordedObjects | undefined;
 }

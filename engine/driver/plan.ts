@@ -15,8 +15,7 @@ import {
 import type { Cluster } from "../cluster";
 import { type Cost, costLine, costOf, leaseRisks, lossWarnings, rollingRestartsIn, stepLines } from "../plan";
 import type { Ports } from "../ports";
-import type { Findings } from "../update";
-import { type ComingUpdate, warnOfKnownBugs } from "../update";
+import { type ComingUpdate, type Findings, warnOfKnownBugs } from "../update";
 import type { DriverPorts, PlanReport } from "./access";
 import { httpPortNotes, httpPortRisks } from "./http-port-lines";
 

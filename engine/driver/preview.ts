@@ -12,12 +12,17 @@ import {
 import { claimSecret, secretsOf } from "../certificates";
 import { ownIssuerProblems } from "../checks";
 import { Cluster, early, type KubeCluster, refuse } from "../cluster";
+import type { KubePorts } from "../ports";
 import {
   checkAtStart,
   findRebuild,
   isTrustDue,
   joinHalves,
   overriding,
+  type Preview,
+  previewReadOnly,
+  previewRollout,
+  type RolloutRequest,
   readAhead,
   readOnlyPorts,
   rebuildLines,
@@ -28,10 +33,10 @@ import {
 import { planAccounts } from "../users";
 import { type DriverPorts, viewOf } from "./access";
 import * as firstHalf from "./first-half";
-import { previewSecondHalf, type SecondHalf } from "./halves";
 import { nearOutages, type Outage } from "./notice";
 import { type PlanSummary, reportPlan } from "./plan";
 import { renewalsOf } from "./renewals";
+import { checkCopy } from "./secrets";
 import { previousOf, rebuilding, type WholeRequest } from "./state";
 import { reportStatus } from "./status";
 import * as users from "./users";
@@ -50,7 +55,7 @@ interface PreviewRequest extends WholeRequest {
 
 export interface UpdatePlan {
   first: firstHalf.Plan | undefined;
-  second: SecondHalf;
+  second: Preview & { request: RolloutRequest };
   hasWork: boolean;
   /** As in `Finish`, if there is no work. */
   outages: Outage[];
@@ -160,4 +165,37 @@ function underHeading(report: DriverPorts["report"], heading: string): DriverPor
   return overriding(report, {
     plan: (lines, steps) => report.plan(lines.length > 0 ? [heading, ...lines.map((line) => `  ${line}`)] : [], steps),
   });
+}
+
+/** `hasFinalCas`: whether the state has the trust bundle at the end of this update. */
+export async function previewSecondHalf(
+  ports: KubePorts,
+  whole: WholeRequest,
+  hasFinalCas: boolean,
+  isReadOnly = false,
+): Promise<UpdatePlan["second"]> {
+  const { spec, owner, state } = whole;
+  const { finished, pausedFrom } = state;
+  const finalCas = hasFinalCas ? spec.tls && state.trust?.settled : undefined;
+  const leaves = isReadOnly ? state.leaves : await givenLeaves(ports, spec);
+  const renewed = leaves !== undefined && !same(state.leaves, leaves);
+  const request = {
+    spec,
+    owner,
+    isRebuilt: whole.isRebuilt,
+    passwords: state.passwords,
+    finalCas,
+    leaves,
+    renewed,
+    formerTls: pausedFrom ?? finished.tls,
+  };
+  return { ...(await (isReadOnly ? previewReadOnly : previewRollout)(ports, request, previousOf(whole))), request };
+}
+
+/** The fingerprints of the certificates of `tls.secrets`. */
+async function givenLeaves(ports: KubePorts, spec: EtcdSpec): Promise<Record<string, string> | undefined> {
+  const { tls } = spec;
+  if (!tls?.secrets) return undefined;
+  const entries = tls.certificates.map(async ({ alias }) => [alias, (await checkCopy(ports, spec, alias)).fingerprint]);
+  return Object.fromEntries(await Promise.all(entries));
 }

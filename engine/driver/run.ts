@@ -17,8 +17,7 @@ import { settleAccounts } from "../users";
 import { type DriverPorts, viewOf } from "./access";
 import { type Finish, finishUpdate } from "./finish";
 import * as firstHalf from "./first-half";
-import { previewSecondHalf } from "./halves";
-import type { UpdatePlan } from "./preview";
+import { previewSecondHalf, type UpdatePlan } from "./preview";
 import { type AskedUpdate, previousOf, rebuilding, type UpdateState, type WholeRequest } from "./state";
 
 /** Does what Pulumi does around the engine: keeps the state, and applies the objects that the engine does not write. */

@@ -19,8 +19,7 @@ import {
   withoutMember,
 } from "../update";
 import type { DriverPorts } from "./access";
-import type { PlanSummary } from "./plan";
-import { reportPlan } from "./plan";
+import { type PlanSummary, reportPlan } from "./plan";
 import { type ComingRenewals, type LastCertificates, renewalsOf } from "./renewals";
 
 /* The second half of an update on Kubernetes, for a driver that runs it apart from the first. */

@@ -1,10 +1,10 @@
-import type { LeafTerm } from "../checks";
+import { holdsUntil, type LeafTerm } from "../checks";
 import { type Cluster, early } from "../cluster";
 import type { Ports } from "../ports";
 import { noticesOf, runChecks, textsOf } from "../update";
 import type { DriverPorts } from "./access";
 import { findDifference } from "./differences";
-import { dueOf, type FoundTrustExpiry, horizonOf, lifetimesAfter, readLifetimes } from "./expiry";
+import { dueOf, type FoundTrustExpiry, lifetimesAfter, readLifetimes } from "./expiry";
 import type { DriverFacts } from "./notice";
 import type { ComingRenewals } from "./renewals";
 
@@ -55,5 +55,6 @@ export async function reportStatus(
   const found = { drift: textsOf(notices, "drift"), outages: hasWork ? [] : textsOf(notices, "outage") };
   if (!isIdle) return found;
   const [terms, now] = [await lifetimes, ports.clock.now()];
-  return { ...found, horizon: horizonOf(terms, now), due: dueOf(spec, terms, now) };
+  const end = holdsUntil(terms);
+  return { ...found, horizon: end && { at: end.at, now }, due: dueOf(spec, terms, now) };
 }

@@ -22,15 +22,7 @@ export function hasWork(last: Asked, next: Asked): boolean {
   return (next.plan ?? []).length > 0 || !same(compared(last), compared(next));
 }
 
-function compared({
-  spec,
-  settled,
-  ca,
-  leaves,
-  applications,
-  discarded,
-  rootPassword,
-  rolloutCompletedAt,
-}: Asked): unknown[] {
+function compared(asked: Asked): unknown[] {
+  const { spec, settled, ca, leaves, applications, discarded, rootPassword, rolloutCompletedAt } = asked;
   return [spec, spec?.hosts ? ca : settled, leaves, applications, discarded, rootPassword, rolloutCompletedAt];
 }

@@ -8,7 +8,7 @@ import {
   minorsBetween,
   versionInTag,
 } from "../../config";
-import { missingPermissionsProblem } from "../checks";
+import { permissionProblems } from "../checks";
 import { type Cluster, isOnKubernetes, type Observation } from "../cluster";
 import { claimName, hasNoData, lostMember, PEER_SCHEME, readClaim, withAdvice } from "../data";
 import { NO_SPACE } from "../members";
@@ -28,11 +28,8 @@ export function repairPermissions({ namespace }: Pick<EtcdSpec, "namespace">): R
 export async function repairProblems(observation: Observation): Promise<CodedProblem[]> {
   const { cluster } = observation;
   const { spec } = cluster;
-  const permissions = missingPermissionsProblem(
-    spec.namespace,
-    await cluster.platform.missingPermissions(repairPermissions(spec)),
-  );
-  if (permissions) return [permissions];
+  const permissions = await permissionProblems(cluster.platform, spec.namespace, repairPermissions(spec));
+  if (permissions.length > 0) return permissions;
   const signs = await memberSigns(observation);
   if (signs.length === 0) return [];
   const rule = `members do not trust each other's certificates, but are not restarted with the missing CAs, because there is another problem: ${signs.join("; ")}`;

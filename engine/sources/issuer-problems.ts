@@ -1,4 +1,4 @@
-import { type CodedProblem, type IssuerRef, keyName, pathName, terms } from "../../config";
+import { type CodedProblem, type IssuerRef, keyName, missingProblem, pathName, terms } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
 import { notReady } from "../certificates";
 import type { KubeCluster } from "../cluster";
@@ -21,14 +21,9 @@ export async function issuerProblems(cluster: KubeCluster): Promise<CodedProblem
 }
 
 export function noCertManager(path: string, value?: string): CodedProblem {
-  return {
-    code: "ETCD_PREREQUISITE_MISSING",
-    path: `etcd:${path}`,
-    value,
-    rule: "the cluster does not serve cert-manager.io/v1: cert-manager is not installed",
-    fix: `Install cert-manager with its CRDs, use ${keyName("tls.ca")} instead, or remove ${keyName("tls")}`,
-    missing: true,
-  };
+  const rule = "the cluster does not serve cert-manager.io/v1: cert-manager is not installed";
+  const fix = `Install cert-manager with its CRDs, use ${keyName("tls.ca")} instead, or remove ${keyName("tls")}`;
+  return missingProblem(path, value, rule, fix);
 }
 
 export async function checkIssuer(cluster: KubeCluster, { path, ref }: NamedIssuer): Promise<CodedProblem[]> {

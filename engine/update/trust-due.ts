@@ -1,5 +1,4 @@
 import { type EtcdSpec, issuesNothingNew } from "../../config";
-import type { Findings } from "./findings";
 
 /** What a preview of the first half found, or what the last run of the first half stored. */
 export interface TrustFacts {
@@ -29,10 +28,4 @@ export function isTrustDue(olds: Partial<TrustFacts>, news: TrustFacts): boolean
   if (olds.isProvisional && !news.isProvisional) return true;
   const isNewCa = olds.expected !== undefined && news.expected !== undefined && olds.expected !== news.expected;
   return isNewCa || !issuesNothingNew(olds.spec, news.spec);
-}
-
-/** What the first half contributes to the plan when it is not due. */
-export function idleFindings({ warnings, lockouts }: Findings): Findings {
-  // Keep certificate lockouts: renewed Secrets are copied before the second half is checked, so it sees no change.
-  return { steps: [], notes: [], warnings, lockouts: lockouts?.filter(({ kind }) => kind.startsWith("certificate/")) };
 }

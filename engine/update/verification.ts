@@ -15,15 +15,10 @@ import {
 } from "../cluster";
 import { type Compared, comparedOf, readHealth, withSplitAdvice } from "../members";
 import { explainStartTimeout, startMembers } from "../operations/create";
-import type { LivePod, LiveWorkload, MemberAddress, ProbeTarget } from "../ports";
+import type { LivePod, LiveWorkload, Member, MemberAddress, ProbeTarget } from "../ports";
 import { enforcementFaults, readsList } from "../tls";
 
-export interface MemberFacts {
-  name: string;
-  id: string;
-  peerUrls: string[];
-  clientUrls: string[];
-}
+type MemberFacts = Pick<Member, "name" | "id" | "peerUrls" | "clientUrls">;
 
 /** Facts about a verified cluster. */
 export interface MembershipFacts {

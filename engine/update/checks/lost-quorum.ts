@@ -1,6 +1,5 @@
 import type { Part, Planning } from "../../action";
-import type { Observation } from "../../cluster";
-import { refuse } from "../../cluster";
+import { type Observation, refuse } from "../../cluster";
 import { causeLines, splitAdvice } from "../../members";
 import { oldMembersCause } from "../../operations/migrate";
 import { scaledDownProblems } from "../../operations/resize";

@@ -1,6 +1,6 @@
 import * as providers from "../../../components/providers";
 import { fromWire, toWire } from "../../../components/state/wire";
-import { keepVersion } from "../../../engine/driver/hosts-version";
+import { keepVersion } from "../../../engine/driver/hosts-kept";
 import { finalStage, renderWorkload, TEMPLATE_HASH } from "../../../manifests";
 import { type Declared, declaredFor, OWNER_ID, successorOf, withoutSecrets, withPodDefaults } from "./recorded-program";
 import { type RecordedResource, type RecordedState, recordedStates, stackOf } from "./recorded-state";

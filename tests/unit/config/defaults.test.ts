@@ -11,7 +11,7 @@ import {
   withKeptQuota,
 } from "../../../config";
 import { firstObjects } from "../../../construct/objects";
-import { keepPeers } from "../../../engine/driver/hosts-peers";
+import { keepPeers } from "../../../engine/driver/hosts-kept";
 import { summarizePlan, summaryLines } from "../../../engine/driver/plan";
 import { problemsOf } from "./problems-of";
 

@@ -2,7 +2,7 @@ import { UNKNOWN } from "../../../components/providers/base";
 import { identity } from "../../../components/providers/identity";
 import { Command } from "../../../components/providers/session";
 import { newBackupSize, parseSpec } from "../../../config";
-import { keepVersion } from "../../../engine/driver/hosts-version";
+import { keepVersion } from "../../../engine/driver/hosts-kept";
 import { finalStage, renderWorkload } from "../../../manifests";
 import { plainSpec, Scenario } from "../../simulation/world";
 import { OWNER } from "../../simulation/world/program";

@@ -15,3 +15,9 @@ export async function withNewVolumes(planning: Planning, part: Part, ordinals: n
   const after = { ...part.after, newVolumes: [...(newVolumes ?? []), ...ordinals] };
   return { ...part, notes: [...(part.notes ?? []), ...notes], after };
 }
+
+/** Predicts that every current pod must restart, as `endingWatches` records it. */
+export async function restartingAll(planning: Planning): Promise<Pick<Part, "after">> {
+  const { observation } = await planning.look();
+  return { after: { observation: { ...observation, mustRestart: observation.pods.map(({ uid }) => uid) } } };
+}

@@ -72,6 +72,8 @@ export interface UpdateRequest extends OwnerClaim {
   isUnrecorded?: boolean | undefined;
   /** Only in an update: the kind that its preview determined, which cannot be derived from an unchanged config. */
   planned?: OperationKind | undefined;
+  /** Only in an update: whether its preview found that the cluster never formed and will be recreated. */
+  startsOver?: boolean | undefined;
   /**
    * Identifies the process that runs the update, for example by host and process ID. Only one holder at a time may
    * update a cluster. If absent, no concurrent update is possible, so no Lease is taken.

@@ -3,10 +3,6 @@ import { backupUnits, oldestBackupSeconds } from "../../manifests";
 import { type Cluster, isOnHosts, type KubeCluster } from "../cluster";
 import { ANY_FAILURE, tolerate } from "../ports";
 
-interface CronJobStatus {
-  lastSuccessfulTime?: string;
-}
-
 /** When the last good snapshot was taken, RFC 3339; undefined if there is none, or if the user may not read it. */
 export async function lastBackup(cluster: KubeCluster): Promise<string | undefined> {
   return (await readCronJob(cluster).catch(tolerate("forbidden", "not-found")))?.last;
@@ -56,7 +52,7 @@ async function readCronJob(cluster: Cluster): Promise<Schedule | undefined> {
   const { backup, name } = cluster.spec;
   const cronJob = backup && (await cluster.get("batch/v1", "CronJob", name));
   if (!cronJob) return undefined;
-  const { lastSuccessfulTime: last } = (cronJob.status ?? {}) as CronJobStatus;
+  const { lastSuccessfulTime: last } = (cronJob.status ?? {}) as { lastSuccessfulTime?: string };
   return { last, created: (cronJob.metadata as { creationTimestamp?: string }).creationTimestamp ?? "" };
 }
 

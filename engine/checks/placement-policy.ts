@@ -1,4 +1,4 @@
-import { type CodedProblem, keyName, pathName } from "../../config";
+import { type CodedProblem, codedProblem, keyName, missingProblem } from "../../config";
 import { WORKLOAD_API_VERSION } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { may } from "../data";
@@ -6,7 +6,7 @@ import { refuseOrWarn, skips } from "../scheduling";
 import { type NodeAffinity, type NodeRule, type PolicyFault, type PolicyUse, ruleFaults } from "./placement-rules";
 
 const KIND = "PlacementPolicy";
-const PATH = "etcd:workload.podPlacementPolicy";
+const KEY = "workload.podPlacementPolicy";
 const GET_POLICIES = { group: "apps.k8s.appscode.com", resource: "placementpolicies", verb: "get" };
 
 const MISSING = {
@@ -30,7 +30,7 @@ export async function missingPolicy(cluster: KubeCluster): Promise<CodedProblem[
   if (skips(cluster.spec, "placementPolicy")) return [];
   if ((await readPolicy(cluster)) !== "missing" || !(await isNewPolicy(cluster))) return [];
   const rule = `${KIND} ${cluster.spec.workload.podPlacementPolicy} does not exist`;
-  return [{ code: "ETCD_PREREQUISITE_MISSING", path: PATH, rule, fix: MISSING.fix, missing: true }];
+  return [missingProblem(KEY, undefined, rule, MISSING.fix)];
 }
 
 /**
@@ -48,10 +48,10 @@ export async function checkPolicy(
     "placementPolicy",
     faults
       .filter(({ refuses }) => refuses)
-      .map(({ rule, fix }) => ({ code: "ETCD_POD_REJECTED", path: PATH, value, rule, fix })),
+      .map(({ rule, fix }) => codedProblem("ETCD_POD_REJECTED", KEY, value, rule, fix)),
   );
   if (skips(cluster.spec, "placementPolicy")) return skipped;
-  return faults.map(({ rule, fix }) => `${pathName(PATH)} = "${value}": ${rule}. ${fix}`);
+  return faults.map(({ rule, fix }) => `${keyName(KEY)} = "${value}": ${rule}. ${fix}`);
 }
 
 async function policyFaults(
@@ -83,15 +83,8 @@ export async function checkPreviousPolicy(cluster: KubeCluster): Promise<string[
   const fault = (await policyFaults(before, { makesPods: true, restores: false })).find(({ refuses }) => refuses);
   if (!fault) return [];
   const rule = `the member would still be replaced under "${previous}": ${fault.rule}`;
-  return refuseOrWarn(spec, "placementPolicy", [
-    {
-      code: "ETCD_POD_REJECTED",
-      path: PATH,
-      value,
-      rule,
-      fix: `Change the policy in one update, and set ${keyName("rollout.replace")} in the next`,
-    },
-  ]);
+  const fix = `Change the policy in one update, and set ${keyName("rollout.replace")} in the next`;
+  return refuseOrWarn(spec, "placementPolicy", [codedProblem("ETCD_POD_REJECTED", KEY, value, rule, fix)]);
 }
 
 async function isNewPolicy(cluster: KubeCluster): Promise<boolean> {

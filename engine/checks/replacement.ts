@@ -50,17 +50,11 @@ function otherStorage(
     `${terms().state} does not have the ${kind} yet, which was created with volumes of ${what}, and Kubernetes does not change that in it`;
   if (size !== storage.size) {
     const fix = `Set it to ${size} for one update, and then to ${storage.size}. Volumes that are larger stay as they are`;
-    return { code: "ETCD_WORKLOAD_MISMATCH", path: "etcd:storage.size", value: storage.size, rule: unknown(size), fix };
+    return codedProblem("ETCD_WORKLOAD_MISMATCH", "storage.size", storage.size, unknown(size), fix);
   }
   if (className === storage.className) return undefined;
   const first = className === undefined ? "Leave it out" : `Set it to ${JSON.stringify(className)}`;
-  return {
-    code: "ETCD_WORKLOAD_MISMATCH",
-    path: "etcd:storage.class",
-    value: storage.className,
-    rule: unknown(
-      className === undefined ? "the default StorageClass" : `the StorageClass ${JSON.stringify(className)}`,
-    ),
-    fix: `${first} for one update. It can be changed in the next one`,
-  };
+  const what = className === undefined ? "the default StorageClass" : `the StorageClass ${JSON.stringify(className)}`;
+  const fix = `${first} for one update. It can be changed in the next one`;
+  return codedProblem("ETCD_WORKLOAD_MISMATCH", "storage.class", storage.className, unknown(what), fix);
 }

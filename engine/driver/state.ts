@@ -1,6 +1,6 @@
 import type { EtcdSpec, TlsSpec } from "../../config";
 import type { CertificateSecret } from "../certificates";
-import type { Rebuild, RebuildRequest, TrustFacts } from "../update";
+import type { Rebuild, RebuildRequest, RolloutRequest, TrustFacts } from "../update";
 import type { SecretVersions } from "../users";
 
 /** What a driver without Pulumi's state keeps from one update to the next. */
@@ -23,14 +23,10 @@ export interface UpdateState {
 }
 
 /** An update that runs in one process. */
-export interface WholeRequest extends RebuildRequest {
-  spec: EtcdSpec;
-  owner: string;
+export interface WholeRequest extends RebuildRequest, Pick<RolloutRequest, "spec" | "owner" | "isRebuilt"> {
   state: UpdateState;
   /** Whether the members form a new cluster, so that the last config says nothing about them. */
   isNew?: boolean | undefined;
-  /** See `UpdateRequest`. */
-  isRebuilt?: boolean | undefined;
 }
 
 export type AskedUpdate = Omit<WholeRequest, "state">;

@@ -23,7 +23,6 @@ export interface TrustRequest extends UpdateRequest {
   previous?: EtcdSpec;
   /** From the preview right before the update. */
   staleTokens?: string[] | undefined;
-  startsOver?: boolean | undefined;
 }
 
 export interface TrustPreview extends Findings {
@@ -100,12 +99,7 @@ async function willIssue(cluster: KubeCluster, request: LeafRequest): Promise<bo
  */
 export function extendTrust(ports: KubePorts, request: TrustRequest): Promise<TrustOutcome> {
   const run = (execution: Execution): Promise<TrustOutcome> => runFirstHalf(execution, request);
-  return execute(
-    ports,
-    request,
-    request.previous,
-    request.startsOver ? (each) => runAfterFailedCreation(each, false, run) : run,
-  );
+  return execute(ports, request, request.previous, (execution) => runAfterFailedCreation(execution, false, run));
 }
 
 async function runFirstHalf(execution: Execution, request: TrustRequest): Promise<TrustOutcome> {

@@ -46,8 +46,8 @@ export async function planAhead(
 }
 
 /**
- * Runs one half of the update as for a new cluster, provided that the failed install found by `check` is still there.
- * `clears` says whether this half replaces the members.
+ * Runs one half of the update. If `check` has found a failed install and it is still there, the half runs as for a new
+ * cluster. `clears` says whether this half replaces the members.
  */
 export async function runAfterFailedCreation<T>(
   execution: Execution,
@@ -56,7 +56,7 @@ export async function runAfterFailedCreation<T>(
 ): Promise<T> {
   const { request, previous, journal } = execution;
   const cluster = execution.cluster as KubeCluster;
-  const attempt = await cluster.despiteOutage(() => findAttempt(cluster, request, previous));
+  const attempt = request.startsOver && (await cluster.despiteOutage(() => findAttempt(cluster, request, previous)));
   if (!attempt) return run(execution);
   if (clears && attempt.seed) {
     // In this case `startOver` really deletes the workload, and the update creates a new one.

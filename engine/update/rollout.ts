@@ -24,8 +24,6 @@ export interface RolloutRequest extends UpdateRequest {
   firstRecord?: UpdateRecord | undefined;
   /** From the preview right before the update. */
   tokens?: TokenWork | undefined;
-  /** Also from that preview: whether the cluster never formed and will be recreated. */
-  startsOver?: boolean | undefined;
 }
 
 export interface Preview extends Findings {
@@ -115,12 +113,7 @@ export function runRollout(ports: KubePorts, request: RolloutRequest, previous?:
   const firstHalf = async () => (finalCas === undefined ? undefined : { pem: finalCas });
   const run = async (execution: Execution): Promise<Outcome> =>
     outcomeOf(execution, await execution.do(wholeUpdate, { firstHalf, renewed, tokens }));
-  return execute(
-    ports,
-    request,
-    previous,
-    request.startsOver ? (each) => runAfterFailedCreation(each, true, run) : run,
-  );
+  return execute(ports, request, previous, (execution) => runAfterFailedCreation(execution, true, run));
 }
 
 export async function outcomeOf({ cluster, journal }: Execution, operation: OperationKind): Promise<Outcome> {

@@ -98,6 +98,16 @@ export const goTools: GoTool[] = [
   {
     name: "pulumi-language-nodejs",
     packages: { "github.com/pulumi/pulumi/sdk/v3/nodejs/cmd/pulumi-language-nodejs": "pulumi-language-nodejs" },
+    // The proxy of this old host drops `protect: false`, and rejects the calls that were added later. Current hosts
+    // forward everything, so the program gets the engine's own address.
+    edits: [
+      {
+        module: "github.com/pulumi/pulumi/sdk/v3",
+        file: "nodejs/cmd/pulumi-language-nodejs/main.go",
+        from: 'fmt.Sprintf("127.0.0.1:%d", handle.Port), pipes.directory()',
+        to: "req.GetMonitorAddress(), pipes.directory()",
+      },
+    ],
     seconds: 30,
   },
   {

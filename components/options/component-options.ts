@@ -39,7 +39,7 @@ export function componentOptions(
     for (const problem of optionWarnings({ ...given, retainOnDelete: opts.retainOnDelete }))
       warnOfOption(resource, problem);
     const watched = withTransformWarnings(resource, { type, name }, withProvidersByPackage(opts));
-    return { props, opts: protection!.forComponent({ ...args, opts: watched }) };
+    return { props, opts: protection!.forComponent(watched) };
   };
   // Remove `protect`, so that `last` can tell whether a transformation sets it.
   const { protect: _, transformations = [], ...others } = given;

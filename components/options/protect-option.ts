@@ -1,7 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { isOwnChild } from "../resources/own-child";
 import { internalsOf } from "./internals";
-import { unprotected } from "./transforms";
 import { warnOfOption } from "./warn";
 
 /** The effective value of the `protect` option for each component. */
@@ -22,15 +21,14 @@ export class ProtectOption {
   ) {}
 
   /** The component's final options. Runs after all other transformations. */
-  forComponent({ type, name, opts }: pulumi.ResourceTransformationArgs): pulumi.ComponentResourceOptions {
+  forComponent(opts: pulumi.ComponentResourceOptions): pulumi.ComponentResourceOptions {
     const { protect: transformed, ...others } = opts;
     // Ignore a parent's `false`: it is often just a default, and must not turn off the cluster's own protection.
     const inherited = internalsOf(opts.parent).__protect || undefined;
     this.#isTransformed = Boolean(transformed);
     wanted.set(this.component, transformed ?? this.given.protect ?? inherited);
     // Set `false` explicitly, because a parent from another process does not reveal whether it is protected.
-    if (!inherited) return wanted.get(this.component) === undefined ? others : { ...others, protect: false };
-    return unprotected({ type, name }, others);
+    return wanted.get(this.component) === undefined ? others : { ...others, protect: false };
   }
 
   /** Records a child's own `protect` value. Runs before all other transformations. */

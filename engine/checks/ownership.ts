@@ -50,8 +50,9 @@ export async function claimCluster(
   ports: KubePorts,
   place: WorkloadPlace,
   claim: OwnerClaim,
+  workload = ports.kube.workload(place as EtcdSpec),
 ): Promise<string | undefined> {
-  const live = await ports.kube.workload(place as EtcdSpec);
+  const live = await workload;
   const owner = live?.annotations[OWNER];
   // If the annotation is missing, later checks explain why.
   // A stack that was just destroyed may still own a workload whose pods are stopping. The update waits until it is gone.

@@ -81,7 +81,7 @@ export async function check(ports: DriverPorts & { server?: string }, last: Fact
   ];
   const found = spec && early(findExisting(ports, objectsOf(spec), { recorded, before: last.existing, isNew }));
   const corrected = early(findCorrections(ports, last, spec, { owner, recorded }));
-  const step = await claimCluster(ports, place, claim);
+  const step = await claimCluster(ports, place, claim, live);
   if (step !== undefined && isPreview) ports.report.plan([step]);
   const isUnrecorded = recorded?.names.includes(workloadName(place)) === false;
   if (isUnrecorded) assertOwner(place, claim, await live);

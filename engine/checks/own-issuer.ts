@@ -78,7 +78,7 @@ export async function issuerWarnings(cluster: KubeCluster): Promise<string[]> {
   const own = ownIssuerOf(cluster.spec);
   const outages = await toleratedOutages(cluster);
   if (!own) return outages.map(outageText);
-  const parents = await missingParent(cluster.ports.kube, own, "etcd:tls.issuer");
+  const parents = await missingParent(cluster.ports.kube, own, "tls.issuer");
   return [
     ...outages.map((outage) =>
       outage.problem.code === "ETCD_PREREQUISITE_MISSING"

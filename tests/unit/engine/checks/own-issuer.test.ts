@@ -1,6 +1,8 @@
 import { describeProblem, ownIssuerOf } from "../../../../config";
-import { foreignIssuerProblems, ownIssuerProblems } from "../../../../engine/checks/own-issuer";
+import { foreignIssuerProblems, issuerWarnings, ownIssuerProblems } from "../../../../engine/checks/own-issuer";
+import { Cluster } from "../../../../engine/cluster";
 import { OWNER } from "../../../../manifests";
+import { Scenario } from "../../../simulation/world";
 import { ownIssuerSpec } from "../../../simulation/world/specs";
 
 const own = ownIssuerOf(ownIssuerSpec());
@@ -30,4 +32,13 @@ test.each([
   const get = jest.fn(async () => metadata && { metadata });
   expect(await text(foreignIssuerProblems({ kube: { get } }, { ...own, kind }, "our/stack"))).toMatch(expected);
   expect(get.mock.calls[0][2]).toBe(kind === "Issuer" ? "data" : undefined);
+});
+
+test("the warning of a deleted parent names its key", async () => {
+  const { faults } = await Scenario.settled(ownIssuerSpec());
+  const { tls, ...others } = ownIssuerSpec();
+  const spec = { ...others, tls: { ...tls, issuer: { ...tls.issuer, ...parent("Issuer") } } };
+  expect(await faults.run((ports) => issuerWarnings(new Cluster(ports, spec)))).toEqual([
+    expect.stringMatching(/^etcd:tls.issuer.issuerRef.name: Issuer data\/root does not exist/),
+  ]);
 });

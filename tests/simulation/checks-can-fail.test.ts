@@ -9,6 +9,7 @@ import type { Ports } from "../../engine/ports";
 import { RestartObserver } from "../../engine/restarts/observer";
 import * as plans from "../../engine/restarts/plan";
 import { RollingRestarter } from "../../engine/restarts/rolling-restart";
+import { withStopChecks } from "../../engine/update/checks/run";
 import {
   BRIDGE,
   PLAIN,
@@ -49,7 +50,7 @@ async function singlePass(scenario: Scenario, register: boolean): Promise<unknow
   const ca = scenario.world.certManager.issuers.get("Issuer/ca-a")!.authority.certificate;
   return scenario.faults.run(async (ports) => {
     await scenario.prepareTls(ports, tls, ca);
-    const naive: Ports = register ? ports : { ...ports, etcd: registeringNothing(ports.etcd) };
+    const naive: Ports = withStopChecks(register ? ports : { ...ports, etcd: registeringNothing(ports.etcd) });
     const observation = await observe(new Cluster(naive, tls));
     const template = { stage: TLS, trustRevision: trustRevision(ca) };
     const pass = { rolling: { number: 1, of: 1, to: TLS }, intermediate: false, steps: [] };

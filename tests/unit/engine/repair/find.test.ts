@@ -5,6 +5,7 @@ import type { LivePod, Ports } from "../../../../engine/ports";
 import { type Finding, findRepair, type Repair } from "../../../../engine/repair/find";
 import { findBrokenTrust, repairTrust, setBundle } from "../../../../engine/tls";
 import { previewTrust } from "../../../../engine/update";
+import { withStopChecks } from "../../../../engine/update/checks/run";
 import { Execution } from "../../../../engine/update/execution";
 import { TRUST_REVISION } from "../../../../manifests";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
@@ -177,7 +178,7 @@ describe("a repair", () => {
             return plain.kube.deletePod(...args);
           },
         });
-        const ports = change({ ...plain, kube }, scenario);
+        const ports = withStopChecks(change({ ...plain, kube }, scenario));
         const found = await findRepair(await observe(new Cluster(plain, spec)), undefined);
         const repair = { ...found!.repair!, ...other };
         before(scenario);

@@ -32,6 +32,8 @@ const LABELS: [RegExp, Unusable][] = [
   [/^PKCS#?12/, "pkcs12"],
 ];
 
+const MAY_BE_CERTIFICATES: Unusable[] = ["damagedCertificate", "pkcs7", "readAsText"];
+
 export function contentOf(file: SavedFile): Content {
   const parts: Part[] = file.length > LIMITS.certificateSize ? ["tooLarge"] : partsOf(file);
   return {
@@ -43,12 +45,18 @@ export function contentOf(file: SavedFile): Content {
 
 function partsOf(file: SavedFile): Part[] {
   const text = textOf(file);
-  const parts = [...derParts(Buffer.from(file)), ...blocksOf(text)];
+  const parts = [...binaryParts(Buffer.from(file)), ...blocksOf(text)];
   if (parts.length > 0) return parts;
   if (/^[^\n]{1,250}\.(pem|crt|cer|key|der|p12|pfx)$/i.test(text.trim())) return ["path"];
   if (text.startsWith("PuTTY-User-Key-File")) return ["sshKey"];
   const decoded = fromBase64(text);
   return decoded ? partsOf(decoded) : [];
+}
+
+/** DER at the start of the file, or appended to a block. */
+function binaryParts(bytes: Buffer): Part[] {
+  const ends = [...bytes.toString("latin1").matchAll(/-----END [A-Z0-9 ]+-----\s*/g)];
+  return [0, ...ends.map((end) => end.index + end[0].length)].flatMap((start) => derParts(bytes.subarray(start)));
 }
 
 function blocksOf(text: string): Part[] {
@@ -74,7 +82,7 @@ function blockParts(block: string, kind: Unusable): Part[] {
 /** The certificates of a file. Throws `PemError` if there is none, or if one would be lost or would stop etcd. */
 export function certificatesIn(saved: SavedFile, file: PemError["file"]): X509Certificate[] {
   const { certificates, keys, unusable } = contentOf(saved);
-  const lost = unusable.find((kind) => certificates.length === 0 || kind === "damagedCertificate" || kind === "pkcs7");
+  const lost = unusable.find((kind) => certificates.length === 0 || MAY_BE_CERTIFICATES.includes(kind));
   if (lost) throw holds(lost, file, saved);
   if (certificates.length === 0) {
     const rule = keys.length > 0 ? "holds only a private key" : nothingIn(saved);

@@ -1,3 +1,4 @@
+import { X509Certificate } from "node:crypto";
 import { rootCertificates } from "node:tls";
 import * as fc from "fast-check";
 import { type LeafFiles, orFault, PemError, readCas, readLeaf, samePem } from "../../../../config";
@@ -138,6 +139,15 @@ test("a CA in another form is read alone, but neither trusted nor skipped among 
   const trusted = openssl("x509 -in certificate -addtrust serverAuth", rsa);
   expect(readCas(trusted)).toBe(rsa.certificate);
   expect(() => readCas(root.certificate + trusted)).toThrow(/mixes .*CN=own/);
+  const [pem, der] = [Buffer.from(root.certificate), new X509Certificate(rsa.certificate).raw];
+  for (const mixed of [
+    [pem, der],
+    [der, pem],
+    [pem, der, pem],
+  ].map((parts) => Buffer.concat(parts))) {
+    expect(() => readCas(mixed)).toThrow(/mixes .*CN=own/);
+    expect(() => readCas(mixed.toString())).toThrow("damaged by reading it as text");
+  }
 });
 
 test("only empty lines around blocks count as the same PEM", () => {

@@ -39,6 +39,12 @@ export function renderCertificate(spec: EtcdSpec, certificate: LeafSpec): KubeOb
   });
 }
 
+/** One of `renderCertificates`. Rendering all to find one would take minutes for a hundred clients. */
+export function renderCertificateNamed(spec: EtcdSpec, name: string): KubeObject | undefined {
+  const found = ownCertificates(spec.tls).find(({ alias }) => certificateName(spec, alias) === name);
+  return found?.issuerRef && renderCertificate(spec, found);
+}
+
 /** The Certificates in the order of the spec; none if cert-manager does not issue the certificates. */
 export function renderCertificates(spec: EtcdSpec): KubeObject[] {
   const issued = ownCertificates(spec.tls).filter(({ issuerRef }) => issuerRef !== undefined);

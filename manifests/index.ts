@@ -28,7 +28,7 @@ export {
   settlesMember,
   shutsOut,
 } from "./bootstrap";
-export { CERT_MANAGER, renderCertificate, renderCertificates } from "./certificate";
+export { CERT_MANAGER, renderCertificate, renderCertificateNamed, renderCertificates } from "./certificate";
 export { recordedClaimMetadata, withCommonMetadata } from "./common-metadata";
 export { renderDisruptionBudget } from "./disruption-budget";
 export { DNS_PORTS } from "./egress-policies";

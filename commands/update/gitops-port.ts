@@ -10,7 +10,7 @@ import {
   FIELD_MANAGER,
   type KubeObject,
   OWNER,
-  renderCertificates,
+  renderCertificateNamed,
 } from "../../manifests";
 import { isNeeded } from "./permissions";
 import type { UpdateRecord } from "./record";
@@ -93,6 +93,6 @@ function changeOf(object: KubeObject, spec: EtcdSpec): string | undefined {
   if (isBootstrap(object, spec)) return bootstrapText(object.data as Bootstrap);
   if (kind === "ConfigMap" && metadata.name === trustBundleName(spec)) return "update the trust bundle";
   if (kind === "ConfigMap" && metadata.name === revocationsName(spec)) return "update the revocation list";
-  const isOwn = kind === "Certificate" && renderCertificates(spec).some((each) => each.metadata.name === metadata.name);
+  const isOwn = kind === "Certificate" && renderCertificateNamed(spec, metadata.name) !== undefined;
   return isOwn ? `restore the Certificate ${metadata.name}` : undefined;
 }

@@ -11,7 +11,7 @@ import {
   withCode,
 } from "../../config";
 import type { KubeObject } from "../../manifests";
-import { fingerprint, renderCertificates } from "../../manifests";
+import { fingerprint, renderCertificateNamed } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { runError } from "../arguments/run-error";
 import { OwnCa } from "../certificates/own-ca";
@@ -102,11 +102,11 @@ interface Declared {
 function issued({ name, cluster, opts }: Declared, bundle: TrustBundle, place: ChildContext): Dependency[] {
   const aliases = ownCertificates(cluster.withPlaceholders.tls).map(({ alias }) => alias);
   const secrets = aliases.map((alias) => new CertificateSecret(`${name}-${alias}`, secretArgs(cluster, alias), opts));
-  return aliases.map((alias, index) =>
+  return aliases.map((alias) =>
     declareObject(
       `${name}-${alias}`,
       cluster,
-      (spec) => renderCertificates(spec)[index]!,
+      (spec) => renderCertificateNamed(spec, certificateName(spec, alias))!,
       { parent: opts.parent!, existing: place.first!.existing, aliases: opts.aliases, dependsOn: [bundle, ...secrets] },
       (certificate, spec, urn) =>
         onlyTrusted(withForceOnConflict(certificate, place), bundle.spec, spec, (last) =>

@@ -1,5 +1,5 @@
 import { certificateName, type LeafSpec } from "../../config";
-import { fingerprint, renderCertificates } from "../../manifests";
+import { fingerprint, renderCertificateNamed } from "../../manifests";
 import { notIssued, readCertificate } from "../certificates";
 import { contains, type KubeCluster } from "../cluster";
 import type { PlanStep } from "../plan";
@@ -26,7 +26,7 @@ export async function comingWrite(cluster: KubeCluster, leaf: LeafSpec, { steps,
   const live = await readCertificate(cluster, { alias });
   if (!live || notIssued(live) || steps.some((step) => step.kind === "reissue" && step.certificate === name))
     return "certificate";
-  const wanted = renderCertificates(cluster.spec).find(({ metadata }) => metadata.name === name)!;
+  const wanted = renderCertificateNamed(cluster.spec, name)!;
   const [before, after] = [live.spec, wanted.spec] as [Fields, Fields];
   if (!isSame(requested(before), requested(after))) return "certificate";
   return isSame(before.secretTemplate, after.secretTemplate) ? undefined : "metadata";

@@ -7,7 +7,7 @@ import {
   type LeafSpec,
   pathName,
 } from "../../config";
-import { type KubeObject, renderCertificates } from "../../manifests";
+import { type KubeObject, renderCertificateNamed } from "../../manifests";
 import { checkMaterial, isReady, lifetimeFault, readCertificate } from "../certificates";
 import { type Cluster, contains, isOnKubernetes, type KubeCluster, readBundle, signerOf } from "../cluster";
 import { certificatesOf, chainsTo, union, unionOfKnown } from "../x509";
@@ -77,8 +77,7 @@ export function outageText({ problem: { path, rule } }: IssuerOutage): string {
 /** Whether the live Certificate matches the spec and is issued. It stays Ready while a renewal is stuck. */
 async function isAsRequested(cluster: KubeCluster, { alias }: LeafSpec, previous?: EtcdSpec): Promise<boolean> {
   const name = certificateName(cluster.spec, alias);
-  const specIn = (spec: EtcdSpec): KubeObject["spec"] =>
-    renderCertificates(spec).find(({ metadata }) => metadata.name === name)?.spec;
+  const specIn = (spec: EtcdSpec): KubeObject["spec"] => renderCertificateNamed(spec, name)?.spec;
   const live = await readCertificate(cluster, { alias });
   const [wanted, old] = [specIn(cluster.spec), previous && specIn(previous)];
   if (!live || !isReady(live) || !contains(live.spec, wanted)) return false;

@@ -8,7 +8,7 @@ import {
   same,
   terms,
 } from "../../../config";
-import { renderCertificates } from "../../../manifests";
+import { renderCertificateNamed } from "../../../manifests";
 import { gatewayFault, leafFault } from "../../certificates";
 import { type Cluster, isOnKubernetes, readBundle } from "../../cluster";
 import { tolerate } from "../../ports";
@@ -56,7 +56,7 @@ async function remedy(cluster: Cluster, { alias, issuerRef }: LeafSpec): Promise
   const { tls } = spec;
   if (!issuerRef || !same(certificateOf(tls, alias)?.issuerRef, issuerRef))
     return "Restart no member yourself before this update has replaced it";
-  const rendered = renderCertificates(spec).find(({ metadata }) => metadata.name === certificateName(spec, alias));
+  const rendered = renderCertificateNamed(spec, certificateName(spec, alias));
   if (rendered && isOnKubernetes(cluster) && (await isEdited(cluster, rendered)))
     return `Restart no member. Somebody has changed its Certificate: run ${terms().update}, which restores it`;
   return `Restart no member. Correct the role or policy of ${issuerRef.kind} ${issuerRef.name}, or choose another source of certificates, and run an update, which has it reissued`;

@@ -55,7 +55,7 @@ function newClusterProblems(spec: EtcdSpec, ca: string | undefined): ConfigProbl
     ...newVolumeProblems(spec),
     ...strangerProblems(spec, sharedCaOf(spec.tls)),
     ...limitProblems(spec),
-    ...caProblems(trustOf(spec, ca) ?? ""),
+    ...caProblems(trustOf(spec, ca ?? spec.tls?.trustedCAs.find((each) => "pem" in each)?.pem) ?? ""),
   ];
 }
 

@@ -10,6 +10,7 @@ import {
 import type { KubeObject } from "../../manifests";
 import { type LastSpec, withFixedValues } from "./fixed-values";
 import { isDeferred, mapInput } from "./inputs";
+import { withinLimits } from "./limits";
 import { type PartialSpec, partialSpecOf, withUnknownFields } from "./partial-spec";
 import { filledIn } from "./placeholder";
 import { type Args, decidingTls, type Reader, readArgs } from "./read-args";
@@ -65,7 +66,8 @@ export class ClusterArgs {
     const whole = isDeferred(args.namespace) ? { createNamespace: false, ...current } : current;
     const reader = { component, parse: parseSpec, decidingOnly, secretRule: secretValueRule(), warn };
     const { withPlaceholders, resolved, awaits } = readArgs(whole, opts, reader);
-    const spec = mapInput(resolved, (parsed) => parsed.spec);
+    const parsed = mapInput(resolved, ({ spec }) => spec);
+    const spec = withinLimits(component, parsed, last, withPlaceholders.adopt !== undefined);
     const assume = async (found: Args): Promise<Args> => withFixedValues(found, await last(), warn);
     const knownPart =
       isDeferred(resolved) && pulumi.runtime.isDryRun() ? partialSpecOf(whole, decidingOnly(whole), assume) : undefined;

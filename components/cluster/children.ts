@@ -17,7 +17,6 @@ import {
 import type { EtcdClusterArgs } from "../arguments/args";
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { offeredVersion, withKeptDefaults } from "../arguments/kept-defaults";
-import { withinLimits } from "../arguments/limits";
 import { Protection } from "../options/protection";
 import { connectionOf, providerRef } from "../resources/connection";
 import { type ChildContext, Identity, type IdentityArgs, Membership, Rollout } from "../resources/dynamic";
@@ -35,7 +34,7 @@ import { declareBackup, declareBackupClaim } from "./backup";
 import { declareTls } from "./certificates";
 import type { Clients } from "./clients";
 import { withForceOnConflict } from "./force-on-conflict";
-import { lastPasswordsOf, lastRestoreOf, lastRevocationsOf, lastSpecOf } from "./last-spec";
+import { lastPasswordsOf, lastRestoreOf, lastRevocationsOf } from "./last-spec";
 import { mayWait } from "./left-out";
 import { declareMigration } from "./migration";
 import { declareMonitoring } from "./monitoring";
@@ -157,12 +156,11 @@ function declareIdentity(
   further: Pick<IdentityArgs, "defaultVersion"> & AboutNamespace,
 ): Identity {
   const { withPlaceholders, adopt } = validated;
-  const coming = withinLimits(name, validated.spec, () => lastSpecOf(component));
   const place = validated.from(placeOf);
   const args = {
     stack: stackName(),
     place,
-    coming,
+    coming: validated.spec,
     createNamespace: withPlaceholders.createNamespace,
     adopt,
     ...further,

@@ -84,6 +84,15 @@ describe("the construct refuses, and writes no lock file:", () => {
       },
       "the trust bundle would have 201 CAs",
     ],
+    [
+      {
+        tls: {
+          issuerRef: { name: "ca" },
+          trustedCAs: [{ pem: Array.from({ length: 201 }, (_, n) => Authority.root(`${n}`).certificate).join("") }],
+        },
+      },
+      "the trust bundle would have 201 CAs",
+    ],
   ])("%#", (props, message) => {
     const lock = file();
     expect(() => new EtcdCluster(Testing.chart(), "etcd", { ...props, lock, new: true })).toThrow(message);

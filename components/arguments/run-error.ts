@@ -6,6 +6,8 @@ import { ConfigError } from "../../config";
  * prepend the name of every property that uses the Output.
  */
 export function runError(message: string): pulumi.RunError {
+  // Each Output that derives from a failed one rejects too, and Node would warn of each that gets its handler late.
+  if (process.listenerCount("rejectionHandled") === 0) process.on("rejectionHandled", () => {});
   return Object.defineProperty(new pulumi.RunError(message), "message", { get: () => message, set: () => {} });
 }
 

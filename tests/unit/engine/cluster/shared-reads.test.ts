@@ -2,6 +2,7 @@ import "../../../simulation/world/quick";
 import { Cluster, readEarly, sharingReads, unshared } from "../../../../engine/cluster";
 import { tryStop } from "../../../../engine/members";
 import { Failure } from "../../../../engine/ports";
+import { withStopChecks } from "../../../../engine/update/checks/run";
 import { plainSpec, Scenario } from "../../../simulation/world";
 
 /** `read` returns the number of the request that answered it. */
@@ -74,7 +75,7 @@ test("no member stops on the strength of a shared answer", async () => {
   const { world, faults, invariants } = await Scenario.settled(spec);
   world.raft.moveLeader(world.raft.members[0]);
   const problem = await faults.run(async (ports) => {
-    const cluster = new Cluster(sharingReads(ports), spec);
+    const cluster = new Cluster(sharingReads(withStopChecks(ports)), spec);
     const [workload, pods] = await Promise.all([cluster.workload(), cluster.pods()]);
     // Its process goes on answering for now, so only the pod shows that it is about to stop.
     Object.assign(world.pods[1], { phase: "terminating", isStopping: true });

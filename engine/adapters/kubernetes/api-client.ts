@@ -45,6 +45,7 @@ const malformedPatch = /^failed to (create typed patch|convert new) object/;
 /** The server has asked for a longer pause than the request can wait. This says nothing about the request itself. */
 export class PausedError extends KubeError {
   override readonly kind = "unreached";
+  override readonly failureCode = "ETCD_KUBE_UNREACHABLE";
 }
 
 type Outcome = { value: unknown } | { error: KubeError; retry: boolean } | "paused";

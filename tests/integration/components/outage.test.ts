@@ -18,6 +18,16 @@ const authority = new TestAuthority("kubernetes");
 const { certificate: cert, key } = authority.issue("127.0.0.1", ["IP:127.0.0.1"]);
 const folder = mkdtempSync(join(tmpdir(), "outage-"));
 let status = 0;
+let skippedMs = 0;
+const now = performance.now.bind(performance);
+jest.spyOn(performance, "now").mockImplementation(() => now() + skippedMs);
+
+/** The next answer comes after the pause that the last one has asked for. */
+function answerWith(next) {
+  status = next;
+  skippedMs += 601_000;
+}
+
 // With such a long Retry-After, the client gives up at once.
 const server = createServer({ cert, key }, (_, response) =>
   response.writeHead(status, { "retry-after": "600" }).end("{}"),
@@ -50,7 +60,7 @@ const refresh = () => membership.read("data/db", toWire({ resourceUrn: "Membersh
 const UNANSWERED = [401, 429, 500, 502, 503, 504];
 
 test.each(UNANSWERED)("a refresh that gets status %i fails, so that the outputs stay", async (answer) => {
-  status = answer;
+  answerWith(answer);
   await expect(refresh()).rejects.toThrow(
     new RegExp(
       `^ETCD_KUBE_${answer === 401 ? "LOGIN_FAILED" : "UNREACHABLE"}: Kubernetes API server .* \\(${answer}\\)`,
@@ -59,17 +69,17 @@ test.each(UNANSWERED)("a refresh that gets status %i fails, so that the outputs 
 });
 
 test("a refresh with an expired token says so", async () => {
-  status = 401;
+  answerWith(401);
   await expect(refresh()).rejects.toThrow(/^ETCD_KUBE_LOGIN_FAILED: Kubernetes API server .* Unauthorized/);
 });
 
 test("a failed refresh names the load balancer, and has no stack trace for Pulumi to print", async () => {
-  status = 503;
+  answerWith(503);
   await expect(refresh()).rejects.toMatchObject({ message: expect.stringContaining("load balancer"), stack: "" });
 });
 
 test("a missing right is an answer, which the outputs name", async () => {
-  status = 403;
+  answerWith(403);
   expect((await refresh()).props.trust).toEqual([expect.stringMatching(/^not known: .* Forbidden/)]);
 });
 
@@ -77,7 +87,7 @@ describe("a check whose read fails", () => {
   /** The server gives one of `answers` to each look. */
   async function check(dryRun: boolean, answers: number[], wrap = (error: Error): Error => error) {
     const look = async ({ kube }) => {
-      status = answers.shift();
+      answerWith(answers.shift());
       const found = await kube.get("v1", "Secret", "data", "ca").then(
         () => "absent",
         (error) => expected(wrap(error), "forbidden").kind,

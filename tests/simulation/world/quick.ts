@@ -3,7 +3,14 @@
  */
 
 jest.mock("../../../manifests", () =>
-  require("./memoized").memoized(jest.requireActual("../../../manifests"), ["render", "trust", "normalize"]),
+  require("./memoized").memoized(jest.requireActual("../../../manifests"), [
+    "render",
+    "trust",
+    "normalize",
+    "objectsOf",
+    "supportingObjectsOf",
+    "limitProblems",
+  ]),
 );
 jest.mock("../../../config", () => require("./memoized").memoized(jest.requireActual("../../../config"), ["classify"]));
 jest.mock("../../../config/cron", () =>

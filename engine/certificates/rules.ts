@@ -15,6 +15,7 @@ import type { SecretMaterial } from "../ports";
 import {
   certificatesOf,
   chainFault,
+  isValidFor,
   lackingPurposes,
   matchesKey,
   type Purpose,
@@ -135,7 +136,7 @@ export function gatewayFault(spec: EtcdSpec, certificate: string): LeafFault | u
 /** Why these members cannot present a certificate (PEM) as `alias`, whichever CAs they trust and whatever the config is. */
 export function unfitFor(alias: "server" | "peer", certificate: string, hosts: string[]): LeafFault | undefined {
   const [leaf] = certificatesOf(certificate);
-  const missing = leaf ? hosts.filter((name) => !covers(leaf, name)) : [];
+  const missing = leaf ? hosts.filter((name) => !isValidFor(leaf, name)) : [];
   return missing.length > 0 ? unnamed(missing) : leaf && usagesFault(certificate, purposesOf(alias));
 }
 
@@ -148,18 +149,14 @@ function namesFault(leaf: X509Certificate, alias: Alias, spec: EtcdSpec): LeafFa
   const members = Array.from({ length: spec.replicas }, (_, ordinal) => memberHost(spec, ordinal));
   const service = `${clientServiceName(spec)}.${spec.namespace}.svc.${spec.clusterDomain}`;
   const peers = spec.service?.stablePeers ? peerServiceHosts(spec, spec.replicas) : [];
-  const uncovered = [...members, ...(alias === "peer" ? peers : [service])].filter((name) => !covers(leaf, name));
+  const uncovered = [...members, ...(alias === "peer" ? peers : [service])].filter((name) => !isValidFor(leaf, name));
   const exact = new Set(subjectAltNames(leaf.toString()));
-  const inexact = members.filter((name) => alias === "peer" && !exact.has(`DNS:${name}`) && covers(leaf, name));
+  const inexact = members.filter((name) => alias === "peer" && !exact.has(`DNS:${name}`) && isValidFor(leaf, name));
   if (inexact.length === 0) return uncovered.length > 0 ? unnamed(uncovered) : undefined;
   const fault = unnamed([...inexact, ...uncovered]);
   const wildcard =
     "Its wildcard is not enough: members match that only against reverse DNS, which can lag for half a minute after a restart";
   return { ...fault, why: `${fault.why}. ${wildcard}` };
-}
-
-function covers(leaf: X509Certificate, name: string): boolean {
-  return leaf.checkHost(name, { subject: "never" }) !== undefined;
 }
 
 function unnamed(names: string[]): LeafFault {

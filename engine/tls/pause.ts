@@ -21,6 +21,7 @@ import {
   describeOldCas,
   endOf,
   firstEnding,
+  isValidFor,
   mergeTrust,
   type Trust,
 } from "../x509";
@@ -161,7 +162,8 @@ export async function previousIssuer({
 
 function unnamedMember({ request: { spec } }: Update, { certificate }: SecretMaterial): string | undefined {
   const hosts = Array.from({ length: spec.replicas }, (_, ordinal) => memberHost(spec, ordinal));
-  return hosts.find((host) => certificatesOf(certificate)[0]?.checkHost(host, { subject: "never" }) === undefined);
+  const [leaf] = certificatesOf(certificate);
+  return hosts.find((host) => !leaf || !isValidFor(leaf, host));
 }
 
 /** Returns the warning. Throws `Refusal` if the update cannot proceed without a new certificate. */

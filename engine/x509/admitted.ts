@@ -1,12 +1,6 @@
-import {
-  admittedNames,
-  type CertificateSpec,
-  canonicalIp,
-  type EtcdSpec,
-  keyName,
-  type RuleAndFix,
-} from "../../config";
+import { admittedNames, type CertificateSpec, type EtcdSpec, keyName, type RuleAndFix } from "../../config";
 import { certificatesOf } from "./certificate";
+import { isValidFor } from "./names-and-key";
 
 /** Why members would reject an externally issued client certificate because of its names. Undefined if they accept it. */
 export function unadmitted(
@@ -18,10 +12,7 @@ export function unadmitted(
   const shownBy = (spec.tls?.certificates ?? []).filter((each) => each.secretName === secretName);
   const [leaf] = certificatesOf(pem);
   if (!listed || !leaf || shownBy.every(({ alias }) => alias === "server" || alias === "peer")) return undefined;
-  // Matches Go's VerifyHostname, which ignores the common name.
-  const has = (name: string): string | undefined =>
-    canonicalIp(name) ? leaf.checkIP(name) : leaf.checkHost(name, { subject: "never", partialWildcards: false });
-  if (admittedNames(spec, listed).some(has)) return undefined;
+  if (admittedNames(spec, listed).some((name) => isValidFor(leaf, name))) return undefined;
   return {
     rule: `has none of the names in ${keyName("tls.client.allowedNames")}, so members would refuse it`,
     fix: "Add one of its DNS names or IP addresses to that list, or issue it with one from the list",

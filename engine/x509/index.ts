@@ -13,7 +13,7 @@ export {
 } from "./certificate";
 export { type ChainTerms, chainFault, isAccepted, lackingPurposes, type Purpose, purposesOf } from "./chain";
 export { refusedName } from "./name-constraints";
-export { coversName, type NamesAndKey, namesAndKeyOf, requestedNamesAndKey } from "./names-and-key";
+export { coversName, isValidFor, type NamesAndKey, namesAndKeyOf, requestedNamesAndKey } from "./names-and-key";
 export { oldCaWarnings } from "./old-ca";
 export { endOf, firstEnding, firstEndingCa, haveSameSigner, isAmong } from "./path";
 export { certificateWithSerial, keyIdOf, revocationList, serialOf } from "./revocation";

@@ -32,7 +32,20 @@ export function requestedNamesAndKey({
   return { names: [...dnsNames, ...ipAddresses, ...uris, ...emailAddresses], key: privateKey };
 }
 
-/** A wildcard stands for exactly one label. */
+/**
+ * Whether Go accepts the certificate for a host name or an IP address. Node's `checkHost` differs: it accepts partial
+ * wildcards such as `etcd-*.example.com`, and the common name, but not `*.local`.
+ */
+export function isValidFor(certificate: X509Certificate, host: string): boolean {
+  if (canonicalIp(host)) return certificate.checkIP(host) !== undefined;
+  const names = subjectAltNames(certificate.toString()).flatMap((entry) => /^DNS:(.+)$/.exec(entry)?.[1] ?? []);
+  return coversName(
+    names.map((name) => name.toLowerCase()),
+    host.toLowerCase().replace(/\.$/, ""),
+  );
+}
+
+/** A wildcard is the whole first label, and stands for exactly one label. */
 export function coversName(names: string[], name: string): boolean {
   return names.includes(name) || (canonicalIp(name) === undefined && names.includes(name.replace(/^[^.]+\./, "*.")));
 }

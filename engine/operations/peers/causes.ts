@@ -2,7 +2,7 @@ import { describeProblem, PEER_PORT, peerServiceHost, peerServiceName, problem, 
 import type { Cluster } from "../../cluster";
 import type { Dial } from "../../members";
 import { tolerate } from "../../ports";
-import { certificatesOf } from "../../x509";
+import { certificatesOf, isValidFor } from "../../x509";
 
 /** The error message for failed dials through the members' Services, with the likely cause of the first failure. */
 export async function whyUnreachable(cluster: Cluster, failed: Dial[]): Promise<string> {
@@ -26,7 +26,7 @@ async function causeOf(cluster: Cluster, { from, to: { pod } }: Dial): Promise<[
   const served = await cluster
     .servedCertificate(pod, PEER_PORT, await cluster.loadCredentials())
     .catch(tolerate("no-answer"));
-  if (served && !certificatesOf(served)[0]!.checkHost(host))
+  if (served && !isValidFor(certificatesOf(served)[0]!, host))
     return [`${dial}, because its peer certificate lacks the name ${host}`, "Let the issuer sign that name"];
   return [
     `${dial}. If the log of ${pod.name} says "does not match any of DNSNames", the network masquerades connections to Services, and etcd refuses their source address. Otherwise, ${blocked}`,

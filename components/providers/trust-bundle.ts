@@ -86,15 +86,17 @@ export const trustBundle: KubeMethods<TrustInputs> = {
 /** A preview does not know a CA that the update creates. */
 function requestOf(
   olds: Partial<TrustInputs>,
-  { spec, owner, ca, caKey, createsNoObjects, lastRevocations: revocations, lastPasswords: passwords }: TrustInputs,
+  news: TrustInputs,
   { isUnrecorded, remakesBackupClaim }: Session,
 ): firstHalf.Request {
+  const { spec, owner, ca, caKey, createsNoObjects, lastRevocations: revocations, lastPasswords: passwords } = news;
   return {
     spec,
     ...claimOf(olds, { owner }),
     ca: ifKnown(ca),
     createsCaKey: isUnknown(caKey),
     createsNoObjects,
+    awaits: news.dryRun && news.awaits,
     previous: olds.spec,
     remakesBackupClaim,
     isUnrecorded,

@@ -9,6 +9,9 @@ import { type Application, type ApplicationPod, createdAt } from "./workloads";
 /** Prefix of a pod template annotation. The cluster name follows, because one application may use several clusters. */
 const LOADED = "pulumi-etcd/loaded-";
 
+/** On the Secret of a client: the serial number of the certificate with which a user has restarted the application. */
+export const RESTARTED_FOR = "pulumi-etcd/restarted-for";
+
 /** The time of adding a CA is recorded before the write reaches the API server and the kubelets. This covers the gap. */
 const WRITE_MS = 2000;
 
@@ -41,6 +44,8 @@ export interface LeafFile {
   writtenAt: number;
   /** When an update added CAs to its `ca.crt`. */
   addedAt: number | undefined;
+  /** See `RESTARTED_FOR`. */
+  restartedFor?: string | undefined;
 }
 
 export function stampName({ name }: Pick<EtcdSpec, "name">): string {
@@ -92,7 +97,8 @@ async function readLeafFile(cluster: KubeCluster, spec: LeafSpec, trusted: strin
   const writes = managedFields.flatMap(({ fieldsV1, time }) => (fieldsV1["f:data"]?.["f:tls.crt"] && time) || []);
   const writtenAt = Math.max(leaf.validFromDate.getTime(), ...writes.map((time) => Date.parse(time)));
   const ends = endOf(firstEnding(material!.certificate, trusted, cluster.ports.clock.now()));
-  return [{ spec, leaf, ends, createdAt: createdAt(secret), writtenAt, addedAt: caFileOf(secret).addedAt }];
+  const noted = { addedAt: caFileOf(secret).addedAt, restartedFor: secret.metadata.annotations?.[RESTARTED_FOR] };
+  return [{ spec, leaf, ends, createdAt: createdAt(secret), writtenAt, ...noted }];
 }
 
 function hashOf(certificates: X509Certificate[]): string {

@@ -1,10 +1,11 @@
 import { applicationOf, certificateName, type EtcdSpec, type LeafAlias, type LeafSpec } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
 import type { KubeCluster } from "../cluster";
-import { type Files, isOlder, type LeafFile, readFiles } from "./loaded";
+import { serialOf } from "../x509";
+import { type Files, isOlder, type LeafFile, RESTARTED_FOR, readFiles } from "./loaded";
 import { estimatePreviousExpiry, lifetimeOf } from "./previous-expiry";
 import { workloadOf } from "./references";
-import { applicationPod, declaredWorkloads, readPods } from "./workloads";
+import { applicationPod, declaredWorkloads, isWorkload, readPods } from "./workloads";
 
 /** How long an application can keep connecting if it neither reloads its certificate nor is restarted by updates. */
 export interface UndeclaredUntil {
@@ -16,8 +17,18 @@ export interface UndeclaredUntil {
   isOutdated: boolean;
   /** Set if no pod is known to read the Secret. */
   isElsewhere?: true;
-  /** If it runs elsewhere: the earliest that the previous certificate can expire. Nothing shows which one it uses. */
-  formerEnds?: number;
+  /** Whether `restart` could list it. */
+  isRestartable?: boolean;
+  /** If it runs elsewhere: the previous certificate, until the user confirms a restart. */
+  former?: FormerCertificate;
+}
+
+/** A replaced certificate that an application may still use. Nothing shows whether it does. */
+interface FormerCertificate {
+  /** The earliest that it can expire. */
+  ends: number;
+  /** The command with which the user confirms that the application has the current one, and where to run it. */
+  confirm: string;
 }
 
 /** The certificates of `tls.clients` without `reloads`. */
@@ -47,11 +58,11 @@ export async function readUndeclared(
     const { alias, secretName } = file.spec;
     const readers = pods.filter(({ secrets }) => secrets.includes(secretName));
     const isRestarted = spec.tls?.applications?.some((each) => each.alias === alias && each.restart?.length);
-    if (readers.length === 0 && !isRestarted) return [unseen(file, files.cas, periodOf(alias))];
+    if (readers.length === 0 && !isRestarted) return [unseen(spec.namespace, file, files.cas, periodOf(alias))];
     return [...new Set(readers.map(({ ref }) => ref))].sort().map((by) => {
       const older = readers.filter((pod) => pod.ref === by && isOlder(pod, file));
       const ends = Math.min(file.ends, ...older.map((pod) => estimatePreviousExpiry(pod, file, periodOf(alias))));
-      return { alias, by, ends, isOutdated: older.length > 0 };
+      return { alias, by, ends, isOutdated: older.length > 0, isRestartable: isWorkload(by) };
     });
   });
 }
@@ -64,13 +75,16 @@ async function isFirst(cluster: KubeCluster, { spec, createdAt, writtenAt }: Lea
   return (certificate?.status as { revision?: number } | undefined)?.revision === 1;
 }
 
-/** Assumes the current certificate, because no restart could ever clear an alert about the previous one. */
-function unseen(file: LeafFile, cas: Files["cas"], period: number | undefined): UndeclaredUntil {
+/** Its date is that of the current certificate, because a restart would not clear an alert about the previous one. */
+function unseen(namespace: string, file: LeafFile, cas: Files["cas"], period: number | undefined): UndeclaredUntil {
   const { spec, ends, createdAt, writtenAt } = file;
   const formerEnds = estimatePreviousExpiry({ createdAt: writtenAt, starts: [] }, file, period);
   // A certificate that is older than every CA has already stopped working.
   const isTrusted = cas.some(({ validFromDate }) => validFromDate.getTime() <= formerEnds - lifetimeOf(file));
-  const previous = writtenAt > createdAt && isTrusted && { formerEnds };
+  const serial = serialOf(file.leaf);
+  const confirm = `\`kubectl -n ${namespace} annotate --overwrite secret ${spec.secretName} ${RESTARTED_FOR}=${serial}\``;
+  const isOpen = writtenAt > createdAt && isTrusted && file.restartedFor !== serial;
+  const previous = isOpen && { former: { ends: formerEnds, confirm } };
   return {
     alias: spec.alias,
     by: `the application ${applicationOf(spec.alias)}`,

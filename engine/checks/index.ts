@@ -1,5 +1,6 @@
 export { assertAuthentication, denialProblems } from "./authentication";
 export { backupNote, lastBackup } from "./backup";
+export { readCaFuture, rekeyingProblem } from "./ca-renewal";
 export { copyProblems, lowerQuotaProblems } from "./capacity";
 export { clockSkew, lateClockProblem } from "./clock-skew";
 export { deletedObjects } from "./deleted-objects";
@@ -65,4 +66,11 @@ export {
   WARN_MS,
   withCopies,
 } from "./trust-expiry";
-export { readableLifetimes, readCertificateLifetimes, type TrustOutputs, termOf, trustOutputs } from "./trust-outputs";
+export {
+  issuerLabel,
+  readableLifetimes,
+  readCertificateLifetimes,
+  type TrustOutputs,
+  termOf,
+  trustOutputs,
+} from "./trust-outputs";

@@ -1,18 +1,26 @@
 import { type EtcdSpec, heldSecretName, keyName, leafPath } from "../../config";
-import { type LeafTerm, moment, TOO_SHORT_MS, WARN_MS } from "./trust-expiry";
+import { rekeyingProblem } from "./ca-renewal";
+import { type LeafTerm, moment, WARN_MS } from "./trust-expiry";
+
+const DAY_MS = 86_400_000;
 
 /** A daily job may get no second attempt within this time. */
-const LAST_CHANCE_MS = 2 * 86_400_000;
+const LAST_CHANCE_MS = 2 * DAY_MS;
 
 /**
- * Lists what will cut members or clients off within two weeks unless somebody acts, one line each, with the fix. Leaves
- * out anything that cert-manager or a later update will renew in time.
+ * Lists what will cut members or clients off unless somebody acts, one line each, with the fix. An expiry counts from
+ * two weeks before, and not if cert-manager or a later update prevents it. A new key for a CA counts at once.
  */
 export function nearOutages(spec: EtcdSpec, terms: LeafTerm[], now: number): string[] {
-  const lines = terms.map((term) =>
+  const lines = terms.flatMap((term) =>
     term.loaded
-      ? stuckApplication(term, now)
-      : (endingCa(spec, term, now) ?? endingLeaf(spec, term, now) ?? rekeyedCa(term, now)),
+      ? [
+          stuckApplication(term, now) ??
+            forgottenApplication(spec, term, now) ??
+            unseenApplication(spec, term, now) ??
+            lateRenewal(term, terms, now),
+        ]
+      : [endingCa(spec, term, now) ?? endingLeaf(spec, term, now), rekeyedCa(term)],
   );
   return [...new Set(lines.filter((line) => line !== undefined))];
 }
@@ -20,6 +28,35 @@ export function nearOutages(spec: EtcdSpec, terms: LeafTerm[], now: number): str
 function stuckApplication({ alias, ends, loaded }: LeafTerm, now: number): string | undefined {
   if (!loaded?.stuck || ends - now >= WARN_MS) return undefined;
   return `${keyName(leafPath(alias))}.restart: the certificate that ${loaded.by} has loaded ${expires(ends, now)}, and no update can restart it, because ${loaded.stuck}. Change that and run an update, or replace its pods yourself`;
+}
+
+/** Only once there is a renewed certificate, because a restart would not help before. */
+function forgottenApplication(spec: EtcdSpec, { alias, ends, loaded }: LeafTerm, now: number): string | undefined {
+  if (!loaded?.isUndeclared || !loaded.isOutdated || ends - now >= WARN_MS) return undefined;
+  const { by, isRestartable } = loaded;
+  const fix = isRestartable
+    ? `Add "${by}" to \`restart\` of this entry, or run \`kubectl -n ${spec.namespace} rollout restart ${by}\``
+    : "Replace its pods";
+  return `${keyName(leafPath(alias))}: the certificate that ${by} has loaded ${mayExpire(ends, now)}, and no update restarts it. ${fix}. ${IF_IT_RELOADS}`;
+}
+
+function unseenApplication(spec: EtcdSpec, { alias, loaded }: LeafTerm, now: number): string | undefined {
+  const { by, former } = loaded ?? {};
+  if (!former || former.ends - now >= WARN_MS) return undefined;
+  return `${keyName(leafPath(alias))}: the previous certificate of ${by} ${mayExpire(former.ends, now)}, and no update can see whether it still uses that one. Restart it with the renewed files, and then confirm that: run ${former.confirm}${spec.hosts ? "" : `. ${IF_IT_RELOADS}`}`;
+}
+
+const IF_IT_RELOADS = "If it loads renewed files by itself, set `reloads: true` instead";
+
+/**
+ * A daily job can miss the time between a renewal and the expiry, and a person needs another day to act on its failure.
+ * Whoever uses certificates that last less than two weeks must run the job more often anyway.
+ */
+function lateRenewal({ alias, loaded }: LeafTerm, terms: LeafTerm[], now: number): string | undefined {
+  const { ends = 0, begins = ends, renewal } = terms.find((each) => each.alias === alias && !each.loaded) ?? {};
+  if (!loaded || !renewal || ends - begins <= WARN_MS || ends - now >= WARN_MS) return undefined;
+  if (ends - renewal.at >= (loaded.isUndeclared ? LAST_CHANCE_MS : DAY_MS)) return undefined;
+  return `${keyName(leafPath(alias))}.renewBefore: the certificate ${expires(ends, now)}, and is not renewed until ${moment(renewal.at)}, which leaves no time to restart ${loaded.by}. Remove that key`;
 }
 
 function endingLeaf(spec: EtcdSpec, term: LeafTerm, now: number): string | undefined {
@@ -60,14 +97,11 @@ function endingCa(spec: EtcdSpec, term: LeafTerm, now: number): string | undefin
   return `${keyName("tls")}: the CA of ${renewal.by.label} ${when}. ${fix}, and run an update`;
 }
 
-/** Warns if cert-manager will change the CA's key and sign with it before a daily update can make the members trust it. */
-function rekeyedCa({ renewal }: LeafTerm, now: number): string | undefined {
-  if (!renewal?.by.trusted || !renewal.by.renewal?.rekeys) return undefined;
-  const { at, everyMs, by } = renewal;
-  const from = by.renewal!.at;
-  const signs = at + Math.max(0, Math.ceil((from - at) / everyMs)) * everyMs;
-  if (from <= now || signs - now >= WARN_MS || signs - from >= TOO_SHORT_MS) return undefined;
-  return `${keyName("tls")}: ${by.label} renews its CA with another key on ${moment(from)}, and signs with it before an update can make the members trust it. Set privateKey.rotationPolicy: Never in the Certificate of that CA`;
+/** Even if an update could run between the two renewals, any certificate may be reissued before it does. */
+function rekeyedCa({ renewal }: LeafTerm): string | undefined {
+  if (!renewal?.by.rekeying) return undefined;
+  const { rule, fix } = rekeyingProblem(renewal.by.label, renewal.by.rekeying);
+  return `${keyName("tls")}: ${rule}. ${fix}. Or move to ${keyName("tls.issuer")} without an issuerRef, whose CA keeps its key`;
 }
 
 /** A renewal is overdue once half of the time between the renewal time and the expiry has passed. */
@@ -77,4 +111,9 @@ function isOverdue(renewsAt: number, ends: number, now: number): boolean {
 
 function expires(time: number, now: number): string {
   return `${time > now ? "expires" : "expired"} on ${moment(time)}`;
+}
+
+/** For an estimate. */
+function mayExpire(time: number, now: number): string {
+  return `${time > now ? "expires" : "may have expired"} on ${moment(time)}`;
 }

@@ -14,6 +14,19 @@ export interface CaTerm {
   exchangedFrom?: number;
   /** When cert-manager renews the CA, and whether with a new key; absent if no such renewal is known. */
   renewal?: { at: number; rekeys: boolean };
+  /** Present if cert-manager will give a new key to this CA, or to the one above it that members trust. */
+  rekeying?: Rekeying;
+}
+
+/** The cert-manager Certificate of a CA that gets a new key, and when. */
+export interface Rekeying {
+  at: number;
+  namespace: string;
+  name: string;
+  /** Whether the account may not read it. */
+  isAssumed?: boolean;
+  /** Whether some Pulumi program has written it. */
+  isOfPulumi?: boolean;
 }
 
 /**
@@ -51,8 +64,10 @@ interface Loaded {
   /** Whether it has neither `restart` nor `reloads`. */
   isUndeclared?: true;
   /** See `UndeclaredUntil`. */
+  isOutdated?: boolean;
+  isRestartable?: boolean;
   isElsewhere?: true;
-  formerEnds?: number;
+  former?: { ends: number; confirm: string };
 }
 
 /** The event that ends the trust between running members if no update runs. */
@@ -95,52 +110,37 @@ function expiriesOf({ alias, ends, caEnds, intermediate, renewal, loaded }: Leaf
 
 const DAY_MS = 86_400_000;
 
-/** The note becomes a warning at most this long before the event. */
+/** Updates fail from this long before an expiry that they cannot prevent. */
 export const WARN_MS = 14 * DAY_MS;
 
 /** Advice for a later time would be printed for years, and nobody would read it. */
 const FAR_MS = 180 * DAY_MS;
 
-/** Nobody can be expected to run an update within a shorter time. */
-export const TOO_SHORT_MS = DAY_MS;
-
 /**
- * The note for a preview. `urgent`: an update is needed within two weeks or, for short-lived certificates, within a third
- * of the time between renewals. `needsMore`: an update alone does not help.
+ * The note for a preview. It is never a warning: either a scheduled update prevents the event, or `nearOutages` fails
+ * that update in time. `needsMore`: an update alone does not help.
  */
-export function trustExpiryNote(
-  leaves: LeafTerm[],
-  now: number,
-): { text: string; urgent: boolean; needsMore?: boolean } | undefined {
+export function trustExpiryNote(leaves: LeafTerm[], now: number): { text: string; needsMore?: boolean } | undefined {
   const horizon = holdsUntil(leaves);
   const leaf = leaves.find((each) => expiriesOf(each).some(({ at }) => at === horizon?.at));
   if (!horizon || !leaf) return undefined;
-  const warnMs = Math.min(
-    WARN_MS,
-    (leaves.find(({ alias }) => alias === leaf.alias)?.renewal?.everyMs ?? Number.POSITIVE_INFINITY) / 3,
-  );
-  const { at, from } = horizon;
+  const { at, from = 0 } = horizon;
   const holds = `the members' certificates stay trusted ${horizon.cause === "unseen" ? "at least " : ""}until ${moment(at)} without an update`;
-  if (Math.min(at, from ?? at) - now > FAR_MS) return { text: holds, urgent: false };
-  if (leaf.loaded?.isUndeclared)
-    return { text: undeclaredText(leaf, leaf.loaded, now), urgent: at - now < warnMs, needsMore: true };
+  if (Math.min(at, horizon.from ?? at) - now > FAR_MS) return { text: holds };
+  if (leaf.loaded?.isUndeclared) return { text: undeclaredText(leaf, leaf.loaded, now), needsMore: true };
   if (horizon.cause === "caEnds" && leaf.intermediate) {
     const { subject, fix } = leaf.intermediate;
     const text = `${holds}: the intermediate CA ${subject} of the ${leaf.alias} certificate expires then. ${fix}, and run an update before that`;
-    return { text, urgent: at - now < WARN_MS, needsMore: true };
+    return { text, needsMore: true };
   }
-  const tooShort = horizon.cause === "rekeyed" && from !== undefined && from > now && at - from < TOO_SHORT_MS;
-  return {
-    text: `${holds}: ${reason(horizon, leaf)}. ${advice(horizon, now, tooShort)}`,
-    urgent: at - now < warnMs || tooShort,
-    ...(tooShort && { needsMore: true }),
-  };
+  const when = from > now ? `between ${moment(from)} and ${moment(at)}` : "before that";
+  return { text: `${holds}: ${reason(horizon, leaf)}. Run an update ${when}` };
 }
 
-function undeclaredText({ alias, ends }: LeafTerm, { by, from = 0 }: Loaded, now: number): string {
-  const when = from > now ? `between ${moment(from)} and then` : "now";
-  const fate = ends > now ? "expires" : "may have expired";
-  return `the certificate that ${by} has loaded ${fate} on ${moment(ends)}, and no update restarts it. Restart it ${when}, or give ${keyName(leafPath(alias))} \`restart\` or \`reloads\`. See docs/clients.md#renewed-certificates`;
+function undeclaredText({ alias, ends }: LeafTerm, { by, from = 0, isOutdated }: Loaded, now: number): string {
+  const renewed = isOutdated ? "before then" : "after the renewal";
+  const when = from > now ? `between ${moment(from)} and then` : renewed;
+  return `the certificate that ${by} has loaded expires on ${moment(ends)}, and no update restarts it. Restart it ${when}, or give ${keyName(leafPath(alias))} \`restart\` or \`reloads\`. See docs/clients.md#renewed-certificates`;
 }
 
 /** Adjusts the terms for certificates whose files are copied to their applications by every update. */
@@ -153,11 +153,11 @@ export function withCopies(leaves: LeafTerm[], copied: LeafAlias[] = []): LeafTe
   });
 }
 
-/** Notes on the certificates that applications outside of the namespace may still have. */
-export function previousCertificateNotes(leaves: LeafTerm[], now: number): string[] {
-  return leaves.flatMap(({ loaded: { by, formerEnds = 0 } = {} }) =>
-    formerEnds > now
-      ? `${by} has a renewed certificate, which no pod of the namespace mounts. If it still uses the previous one, restart it with the new files before ${moment(formerEnds)}`
+/** Notes on the certificates that applications which no update can see may still have. */
+export function previousCertificateNotes(leaves: LeafTerm[]): string[] {
+  return leaves.flatMap(({ loaded: { by, former } = {} }) =>
+    former
+      ? `${by} has a renewed certificate. If it still uses the previous one, restart it with the new files before ${moment(former.ends)}`
       : [],
   );
 }
@@ -187,15 +187,6 @@ function reason({ alias, cause, from = 0 }: TrustExpiry, { renewal, loaded }: Le
     case "rekeyed":
       return `${label} renews its CA with another key on ${moment(from)}, and ${renewed} with it`;
   }
-}
-
-function advice({ cause, at, from = 0 }: TrustExpiry, now: number, tooShort: boolean): string {
-  const longer =
-    "give the CA a longer duration or privateKey.rotationPolicy: Never (docs/certificates.md, When an update is due)";
-  if (tooShort) return `There is not enough time for an update between the two: ${longer}`;
-  if (cause !== "rekeyed" && from > now) return `Run an update between ${moment(from)} and ${moment(at)}`;
-  if (cause === "rekeyed" && from > now) return `Run an update between ${moment(from)} and ${moment(at)}, or ${longer}`;
-  return "Run an update before that";
 }
 
 /** One line for each certificate and each CA, for the stack's outputs. */

@@ -1,4 +1,3 @@
-import type { X509Certificate } from "node:crypto";
 import {
   type Alias,
   certificateName,
@@ -11,12 +10,10 @@ import {
   type LeafSpec,
   ownCertificates,
 } from "../../config";
-import { CERT_MANAGER, type KubeObject } from "../../manifests";
+import { CERT_MANAGER } from "../../manifests";
 import { createdAt, readLoaded, readUndeclared } from "../applications";
-import { ISSUED_FOR } from "../certificates";
 import { early, type KubeCluster, readBundle } from "../cluster";
-import { expected, Failure, type KubePorts, tolerate } from "../ports";
-import { caSecretOf, peekCa } from "../sources";
+import { expected, type KubePorts, tolerate } from "../ports";
 import {
   certificatesOf,
   endOf,
@@ -28,6 +25,7 @@ import {
   subjectsBeyond,
   withTrusted,
 } from "../x509";
+import { readCaFuture, renewalTime } from "./ca-renewal";
 import { type CaTerm, holdsUntil, type LeafTerm, trustLines } from "./trust-expiry";
 
 /** How long the trust between members and clients holds without an update, for the stack's outputs. */
@@ -75,10 +73,10 @@ export async function readCertificateLifetimes(cluster: KubeCluster): Promise<Le
     readUndeclared(cluster, bundle, periodOf),
   ]);
   const undeclared = others.map(
-    ({ alias, ends, isOutdated, ...known }): LeafTerm => ({
+    ({ alias, ends, ...known }): LeafTerm => ({
       alias,
       ends,
-      loaded: { ...known, from: isOutdated ? undefined : renewal(alias)?.at, isUndeclared: true },
+      loaded: { ...known, from: known.isOutdated ? undefined : renewal(alias)?.at, isUndeclared: true },
     }),
   );
   const loaded = declared.map(
@@ -169,21 +167,20 @@ async function renewalOf(
   return at === undefined ? undefined : { at, everyMs: Math.max(at - issuedAt, 1) };
 }
 
-function renewalTime(certificate: KubeObject | undefined): number | undefined {
-  const { renewalTime: text } = (certificate?.status ?? {}) as { renewalTime?: string };
-  return text === undefined ? undefined : Date.parse(text);
+/** Such as `Issuer data/internal-ca`. */
+export function issuerLabel(namespace: string, { kind, name }: IssuerRef): string {
+  return kind === "ClusterIssuer" ? `ClusterIssuer ${name}` : `${kind} ${namespace}/${name}`;
 }
 
 async function readCa(ports: KubePorts, namespace: string, ref: IssuerRef, bundle: string): Promise<CaTerm> {
-  const label = ref.kind === "ClusterIssuer" ? `ClusterIssuer ${ref.name}` : `${ref.kind} ${namespace}/${ref.name}`;
-  const home = early(caSecretOf(ports, namespace, ref));
-  const anchor = await peekCa(ports, namespace, ref);
-  if (anchor === undefined) return { label };
-  const renewal = await caRenewal(ports, await home, anchor);
+  const label = issuerLabel(namespace, ref);
+  const found = await readCaFuture(ports, namespace, ref);
+  if (!found) return { label };
+  const { anchor, ...future } = found;
   const now = ports.clock.now();
   const trusted = refusedCas(anchor, bundle, now).length === 0;
   const exchange = trusted ? exchangeOf(anchor, bundle, now) : undefined;
-  return { label, trusted, ...(exchange !== undefined && { exchangedFrom: exchange }), ...(renewal && { renewal }) };
+  return { label, trusted, ...(exchange !== undefined && { exchangedFrom: exchange }), ...future };
 }
 
 /**
@@ -194,43 +191,4 @@ function exchangeOf(anchor: string, bundle: string, now: number): number | undef
   const kept = certificatesOf(withTrusted(anchor, bundle, now));
   const isNew = subjectsBeyond(anchor, bundle).length > 0;
   return isNew ? Math.min(...kept.map(exchangedFrom)) : undefined;
-}
-
-/**
- * When cert-manager renews the issuer's CA. `anchor`: the CA certificate that members trust for this issuer. If the
- * issuer signs with an intermediate below the anchor, a new key for that intermediate is harmless.
- */
-async function caRenewal(
-  ports: KubePorts,
-  home: { namespace: string; name: string } | undefined,
-  anchor: string,
-): Promise<CaTerm["renewal"]> {
-  const secret = home && (await ports.kube.get("v1", "Secret", home.namespace, home.name));
-  const name = secret?.metadata.annotations?.[ISSUED_FOR];
-  if (!home || !secret || !name) return undefined;
-  const [ca] = certificatesOf(decoded((secret.data as Record<string, string> | undefined)?.["tls.crt"]));
-  const isAnchor = certificatesOf(anchor).some(({ fingerprint256 }) => fingerprint256 === ca?.fingerprint256);
-  const certificate = await ports.kube
-    .get(CERT_MANAGER, "Certificate", home.namespace, name)
-    .catch((error) => expected(error, "forbidden"));
-  if (certificate instanceof Failure) {
-    // Without permission to read the Certificate, assume cert-manager's defaults.
-    return ca && { at: twoThirds(ca), rekeys: isAnchor };
-  }
-  const at = renewalTime(certificate);
-  return at === undefined ? undefined : { at, rekeys: isAnchor && rotationPolicy(certificate) !== "Never" };
-}
-
-/** The rotation policy of the CA's key. If it is absent, it is Always since cert-manager 1.18. */
-function rotationPolicy(certificate: KubeObject | undefined): string | undefined {
-  return (certificate?.spec as { privateKey?: { rotationPolicy?: string } } | undefined)?.privateKey?.rotationPolicy;
-}
-
-function twoThirds({ validFromDate, validToDate }: X509Certificate): number {
-  const [from, to] = [validFromDate.getTime(), validToDate.getTime()];
-  return from + ((to - from) * 2) / 3;
-}
-
-function decoded(base64: string | undefined): string {
-  return Buffer.from(base64 ?? "", "base64").toString();
 }

@@ -50,9 +50,8 @@ export async function readDates(cluster: KubeCluster): Promise<Dates> {
 }
 
 /**
- * The end of every update: verifies the cluster from outside, and looks for outages that are near. They fail only an
- * update of an unchanged config, which is how a scheduled job runs. Any other update warns. A member whose data differs
- * fails every update.
+ * The end of every update: verifies the cluster from outside, and looks for outages that are near and for members whose
+ * data differs. Either fails the update that finds it, but only after its work, which may be a part of the fix.
  */
 export async function finishUpdate(cluster: Cluster<DriverPorts<Ports>>, request: FinishRequest): Promise<Finish> {
   const { ports, spec } = cluster;
@@ -90,8 +89,7 @@ export async function finishUpdate(cluster: Cluster<DriverPorts<Ports>>, request
   );
   const facts = (isOnKubernetes(cluster) && (await settle(cluster, verified, request))) || verified;
   const { near, ...found } = await outlook;
-  if (!isUnchanged) for (const line of near) ports.report.warn(line);
-  return { facts, ...found, outages: [...(await difference), ...nearOutages(isUnchanged ? near : [])] };
+  return { facts, ...found, outages: [...(await difference), ...nearOutages(near)] };
 }
 
 async function verify(

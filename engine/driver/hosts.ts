@@ -27,6 +27,7 @@ export interface Stored extends Asked {
   leaves?: Record<string, HandedLeaf>;
   /** See `HostsRequest`. */
   formerLeaves?: HandedLeaf[];
+  applications?: HandedCertificates["applications"];
   /** Whether the supplied certificates have never been renewed. */
   hasFirstLeaves?: boolean | undefined;
   /** See `HandedCertificates`. */
@@ -104,8 +105,9 @@ function certificatesIn({ leaves = {}, formerLeaves = [] }: Stored): string[] {
   return entries.map((each: HandedLeaf | string) => (typeof each === "string" ? each : each.certificate));
 }
 
-function handedOf({ ca, leaves = {}, formerLeaves = [], issuedWith, hasFirstLeaves }: Stored): HandedCertificates {
-  return { ca, leaves, issuedWith, renewsOldServer: formerLeaves.length > 0, isFirst: hasFirstLeaves };
+function handedOf(stored: Stored): HandedCertificates {
+  const { ca, leaves = {}, formerLeaves = [], issuedWith, hasFirstLeaves, applications } = stored;
+  return { ca, leaves, issuedWith, renewsOldServer: formerLeaves.length > 0, isFirst: hasFirstLeaves, applications };
 }
 
 /**

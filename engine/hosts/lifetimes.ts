@@ -1,7 +1,9 @@
 import { type Alias, keyName } from "../../config";
+import type { HandedClients } from "../action";
 import { type LeafTerm, termOf } from "../checks";
 import { type HostsCluster, readBundle } from "../cluster";
 import { haveSameSigner, unionOfKnown } from "../x509";
+import { applicationLifetimes } from "./application-lifetimes";
 import { serverLeaves } from "./pause";
 import { foldersOf, type HandedLeaf, type HandedTls } from "./tls";
 
@@ -13,6 +15,8 @@ export interface HandedCertificates extends Pick<HandedTls, "ca" | "leaves"> {
   renewsOldServer?: boolean;
   /** Whether they are the first that the cluster has had, so that nothing shows that anybody renews them. */
   isFirst?: boolean | undefined;
+  /** The certificates of `tls.clients`, which never reach the hosts. */
+  applications?: HandedClients | undefined;
 }
 
 /** The lifetimes of the certificates that the hosts have after the update. */
@@ -25,9 +29,9 @@ export async function handedLifetimes(cluster: HostsCluster, handed: HandedCerti
     const supplied = { path: `certificates.${folder}`, what: "the certificate", fix: "Pass a renewed one" };
     return [{ ...term, isFirst, ...(!issuedWith && { supplied }), ...(issuedWith === "tls.ca" && { hasOwnCa: true }) }];
   });
-  return spec.tls?.pauseCAChange && !handed.renewsOldServer
-    ? [...passed, ...(await heldLifetimes(cluster, leaves.server!, ca))]
-    : passed;
+  const isHeld = spec.tls?.pauseCAChange && !handed.renewsOldServer;
+  const held = isHeld ? await heldLifetimes(cluster, leaves.server!, ca) : [];
+  return [...passed, ...held, ...(await applicationLifetimes(cluster, handed.applications ?? {}, ca))];
 }
 
 /** Nothing renews the server certificates that the hosts keep during a paused CA rotation. */

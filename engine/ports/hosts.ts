@@ -104,6 +104,8 @@ export interface HostsPort {
   forgetPrevious(names: string[]): Promise<void>;
   /** The certificates in the directories from which an adopted member used to read its own certificates. */
   previousCertificates?(): Promise<PreviousCertificate[]>;
+  /** The paths of the files with which users have confirmed the restart of an application, from all hosts. */
+  restartMarks(): Promise<string[]>;
   /** Directories of certificates, CAs or the copied etcd binary that were deleted on a host whose member needs them. */
   lostFolders(): Promise<LostFolder[]>;
   /** Restores these directories from a remaining copy. */

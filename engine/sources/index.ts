@@ -7,7 +7,7 @@ export { assertGivenSecrets, copyGiven, readGiven, wantedCopy } from "./given-se
 export { assertPermittedNames, caSecretOf, learnCa, peekCa, peekIssuer } from "./issuer-ca";
 export { currentCa, type IssuerOutage, isAmong, issuerOutages, outageText, toleratedOutages } from "./issuer-outage";
 export { noCertManager } from "./issuer-problems";
-export { issuerPath, issuersOf } from "./issuers";
+export { distinctIssuers, issuerPath, issuersOf, type NamedIssuer } from "./issuers";
 export { deleteProbes, hasProbes, issueOnce } from "./probes";
 export type { LeafRequest } from "./source";
 export { sourceOf } from "./sources";

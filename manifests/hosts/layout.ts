@@ -46,6 +46,8 @@ export interface HostLayout {
   previous: string;
   /** The paths of the certificates that the host had before adoption. */
   formerFiles: string;
+  /** The start of the paths of the files with which a user confirms that an application has been restarted. */
+  restarted: string;
   /** Exists once an update has installed the unit file. */
   installed: string;
   /** Directory with etcd's write-ahead log. */
@@ -78,6 +80,7 @@ export function layoutOf({ configDir, dataDir, service }: HostsSpec): HostLayout
     nextDropIn: `${state}/next.conf`,
     previous: `${state}/previous`,
     formerFiles: `${state}/former-certificates`,
+    restarted: `${state}/restarted-`,
     installed: `${state}/installed`,
     log: `${dataDir}/member/wal`,
     kept: `${dataDir}/pulumi-etcd.json`,

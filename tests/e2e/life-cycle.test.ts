@@ -36,15 +36,13 @@ describeOnCluster("a cluster with mTLS of a ClusterIssuer, users and backups, fr
     async () => {
       const { stack } = current();
       const outputs = await stack.outputs<{ trustHoldsUntil: string; trust: string[] }>();
-      // Leaves are valid for 90 days, and are renewed after 60.
-      expect(Date.parse(outputs.trustHoldsUntil) - Date.now()).toBeGreaterThan(59 * DAY_MS);
-      expect(Date.parse(outputs.trustHoldsUntil) - Date.now()).toBeLessThan(61 * DAY_MS);
+      // No update restarts the application, whose certificate is valid for 90 days.
+      expect(Date.parse(outputs.trustHoldsUntil) - Date.now()).toBeGreaterThan(89 * DAY_MS);
+      expect(Date.parse(outputs.trustHoldsUntil) - Date.now()).toBeLessThan(91 * DAY_MS);
       // The CA, the three leaves, and that of the application.
       expect(outputs.trust).toHaveLength(5);
       const { stdout } = await stack.preview();
-      expect(stdout).toContain(`the members' certificates stay trusted until ${outputs.trustHoldsUntil.slice(0, 16)}Z`);
-      // The CA is renewed as often as the leaves, with a new key each time.
-      expect(stdout).toContain("There is not enough time for an update between the two");
+      expect(stdout).toContain(`has loaded expires on ${outputs.trustHoldsUntil.slice(0, 16)}Z`);
       expect((await stack.refresh()).stdout).not.toMatch(/dynamic\/etcd:\w+.* updated?\b/);
       expect(await stack.outputs()).toMatchObject(outputs);
       const { connections, requests } = await previewTraffic(stack);

@@ -7,7 +7,7 @@ import {
   issuerSettings,
   makeClusterIssuerOf,
   makeIntermediateIssuer,
-  renew,
+  rekey,
 } from "./harness/certificates/issuers";
 
 const ALL = [...ALIASES];
@@ -40,7 +40,7 @@ describeOnCluster("another issuer of the same CA, a renewed CA, and an intermedi
   describeChange("a new CA of the same issuer", step, current, {
     ...OVER_TLS,
     name: "new CA of the same issuer",
-    edit: ({ kube, namespace, issuerName }) => renew(kube, namespace, issuerName),
+    edit: ({ kube, namespace, issuerName }) => rekey(kube, namespace, issuerName),
     passes: 2,
     renewed: ALL,
     trusts: caOfA,

@@ -43,7 +43,7 @@ const SITUATIONS = {
   "certificates expire in ten days, and can still be renewed in time": {
     before: supplied({ age: 10, lifetime: 20 }),
     config: TLS,
-    says: /warning: .* Run an update before that/,
+    says: /^(?!.*warning: ).* Run an update before that/s,
   },
   "certificates expire in three days": {
     before: supplied(LATE),
@@ -60,7 +60,8 @@ const SITUATIONS = {
   "certificates expire in three days, and a setting changes": {
     before: supplied(LATE),
     config: { ...TLS, ...QUOTA },
-    says: /warning: .*the certificate.* expires on/,
+    says: /Plan: 1 rolling restart.*error: .*the certificate.* expires on/s,
+    exit: "ETCD_OUTAGE_NEAR",
   },
   "certificates expire in three days, in the preview of another setting": {
     before: supplied(LATE),
@@ -146,7 +147,7 @@ const SITUATIONS = {
     before: supplied({ age: 10, lifetime: 20 }),
     config: TLS,
     options: { isPreview: true },
-    says: /warning: .* Run an update before that/,
+    says: /^(?!.*warning: ).* Run an update before that/s,
     isIdle: true,
   },
   "an application cannot be restarted, and another one is due": {

@@ -15,8 +15,7 @@ async function begin(isSeen: boolean) {
   const job = async (spec = specWith()) => {
     const { preview } = await scenario.once(spec);
     const { trustHoldsUntil, outages } = state.dynamic.outputs("membership");
-    expect(outages).toBeUndefined();
-    return { ...preview, day: Math.round((Date.parse(trustHoldsUntil) - start) / DAY_MS) };
+    return { ...preview, outages: outages?.lines, day: Math.round((Date.parse(trustHoldsUntil) - start) / DAY_MS) };
   };
   return { world, state, job };
 }
@@ -26,7 +25,7 @@ test("the date stays that of the certificate which the pods have loaded, until t
   world.passTime(80);
   const late = await job();
   expect(late.day).toBe(90);
-  expect(late.warnings).toEqual([expect.stringMatching(/deployment\/app has loaded expires .* Restart it now/)]);
+  expect(late.outages).toEqual([expect.stringMatching(/deployment\/app has loaded expires .* rollout restart/)]);
   const application = world.clients.find("Deployment", "app");
   application.change({ ...application.template, metadata: { annotations: { restarted: "now" } } });
   world.timeline.advance(120_000);
@@ -36,10 +35,10 @@ test("the date stays that of the certificate which the pods have loaded, until t
   expect((await job()).changed).toEqual([]);
 });
 
-test("an expired one fails no job, and `reloads` ends the alert", async () => {
+test("an expired one still fails the job, and `reloads` ends the alert", async () => {
   const { world, job } = await begin(true);
   world.passTime(95);
-  expect((await job()).warnings.join()).toContain("may have expired");
+  expect((await job()).outages.join()).toContain("may have expired");
   expect((await job(specWith({ reloads: true }))).day).toBeGreaterThan(110);
 });
 
@@ -47,8 +46,8 @@ test("an application elsewhere counts with the present certificate, and gets a n
   const { world, job } = await begin(false);
   const first = await job();
   expect(first.day).toBe(90);
-  expect(first.notes.join()).not.toContain("former");
-  world.passTime(80);
+  expect(first.notes.join()).not.toContain("previous one");
+  world.passTime(70);
   const { day, notes } = await job();
   expect(day).toBeGreaterThan(110);
   expect(notes.join()).toContain("If it still uses the previous one");
@@ -58,7 +57,9 @@ test("one whose files the program copies needs no such note", async () => {
   const { world, state, job } = await begin(false);
   state.copiedFiles = "client-app";
   world.passTime(80);
-  expect((await job()).notes.join()).not.toMatch(/former one|no update restarts/);
+  const { notes, outages } = await job();
+  expect(notes.join()).not.toMatch(/previous one|no update restarts/);
+  expect(outages).toBeUndefined();
 });
 
 test("an early rotation does not bring the date forward", async () => {

@@ -31,11 +31,12 @@ test("the job fails from two weeks before the certificate of an application that
   story.verify();
 });
 
-test("an update that changes the config only warns", async () => {
+test("an update that changes the config does that first, and then fails", async () => {
   const story = await withPausedApplication(80);
-  const { warnings } = await story.once(story.spec("from", { minVersion: "TLS1.3" }));
-  expect(warnings.join()).toContain("no update can restart it");
-  expect(story.state.dynamic.outputs("membership")!.outages).toBeUndefined();
+  const before = story.invariants.evictions.length;
+  const lines = await job(story, story.spec("from", { minVersion: "TLS1.3" }));
+  expect(lines).toEqual([expect.stringContaining("no update can restart it")]);
+  expect(story.invariants.evictions.length).toBe(before + 1);
 });
 
 test("given Secrets that are renewed in time never fail it", async () => {

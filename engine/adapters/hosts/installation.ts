@@ -30,7 +30,14 @@ import { jointFailure } from "./host-error";
 import { type HostState, linesOf } from "./host-state";
 import type { NotesFiles } from "./notes";
 import type { PreviousHosts } from "./previous-hosts";
-import { readFolderScript, removeScript, retireScript, sectionsOf, uninstallScript } from "./scripts";
+import {
+  readFolderScript,
+  removeScript,
+  restartMarksScript,
+  retireScript,
+  sectionsOf,
+  uninstallScript,
+} from "./scripts";
 
 /** Manages what is installed on the hosts: detects existing installations, and starts, restores and removes members. */
 export class Installation implements HostsPort, HostsStopping, HostsDeleting {
@@ -163,6 +170,10 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
         : [];
     });
     return found.flat();
+  }
+
+  async restartMarks(): Promise<string[]> {
+    return (await this.#each(({ ssh }) => ssh.run(restartMarksScript(this.#spec)))).flatMap(linesOf);
   }
 
   async lostFolders(): Promise<LostFolder[]> {

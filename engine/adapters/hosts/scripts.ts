@@ -310,6 +310,10 @@ export function uninstallScript(hosts: HostsSpec): string {
   return shellScript(uninstallLines(hosts));
 }
 
+export function restartMarksScript(hosts: HostsSpec): string {
+  return shellScript([`ls -d ${quote(layoutOf(hosts).restarted)}* 2>/dev/null || true`]);
+}
+
 export function uninstallLines(hosts: HostsSpec): string[] {
   const { state, tls } = layoutOf(hosts);
   return [

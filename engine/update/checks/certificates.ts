@@ -37,9 +37,6 @@ function expiryNotices(spec: EtcdSpec, terms: LeafTerm[], now: number, isIssuerD
   const outages = nearOutages(spec, terms, now);
   if (outages.length > 0) return noticesOf("outage", outages);
   const unrenewed = isIssuerDown && unrenewedNote(terms);
-  const note = unrenewed ? { text: unrenewed, urgent: false } : trustExpiryNote(terms, now);
-  return [
-    ...noticesOf(note?.urgent ? "warning" : "note", [note?.text]),
-    ...noticesOf("note", previousCertificateNotes(terms, now)),
-  ];
+  const note = unrenewed || trustExpiryNote(terms, now)?.text;
+  return noticesOf("note", [note, ...previousCertificateNotes(terms)]);
 }

@@ -16,6 +16,7 @@ import { mentionCutOff, refuseScaledDown, warnInSecondHalf, warnWithoutQuorum } 
 import * as members from "./members";
 import { AFTER_PLAN, BEFORE_PLAN } from "./moments";
 import { checkPods } from "./pods";
+import { checkNewIssuers } from "./rekeying";
 import { everywhere, onHosts, onKubernetes, type Row } from "./row";
 import { checkMemberData } from "./same-data";
 import * as start from "./start";
@@ -43,6 +44,7 @@ export const CHECKS: Row[] = [
   onHosts(hosts.checkHandedCertificates, "hosts read"),
   onHosts(hosts.mentionKeptCa, "hosts read"),
 
+  onKubernetes(checkNewIssuers, "first half begins"),
   onKubernetes(warnWithoutQuorum, "first half begins"),
   onKubernetes(warnInSecondHalf, "second half begins"),
   onKubernetes(start.checkWorkload, "second half begins", "read-only preview"),

@@ -14,6 +14,8 @@ export interface Issuer extends LiveIssuer {
   /** When its CA was renewed with another key. */
   rekeyedAt?: number;
   habits?: Habits;
+  /** See ca-certificate.ts. `manager` has written it, and the Issuer `parent` signs it. */
+  caCertificate?: { manager?: string; parent?: string };
 }
 
 /** What a Secret of type `kubernetes.io/tls` holds, whoever wrote it. */

@@ -9,6 +9,7 @@ import {
   type RbacPermission,
 } from "../../../engine/ports";
 import { type KubeObject, labels } from "../../../manifests";
+import { caObject, caSecretOf, withRenewalTime } from "./ca-certificate";
 import type { CertificateObject } from "./cert-manager";
 import { assertConventions, patchedMetadata } from "./conventions";
 import { frozen } from "./frozen";
@@ -154,7 +155,9 @@ export class SimulatedKube implements KubePort {
         ? /-ca-\d+$/.test(name) && certManager.issuers.has(`Issuer/${name}`)
         : kind === "Issuer" && name.endsWith("-root");
     if (isOfOwnCa) return { apiVersion: _apiVersion, kind, metadata: issuerMetadata(name), spec: {} };
-    if (kind === "Certificate") return certManager.certificates.get(name);
+    const ofCa = caObject(certManager, kind, name);
+    if (ofCa) return ofCa;
+    if (kind === "Certificate") return withRenewalTime(certManager, certManager.certificates.get(name));
     if (kind === "Issuer" || kind === "ClusterIssuer") return issuerObject(this.world, kind, name);
     if (kind === "Secret") return this.world.secrets.get(name) ?? withData(certManager.secrets.get(name));
     if (kind === "ConfigMap") return configMaps.get(name);
@@ -348,8 +351,6 @@ function selects(selector: string | undefined, { metadata }: KubeObject): boolea
   const pairs = selector.split(",").map((pair) => pair.split("="));
   return pairs.every(([label = "", value]) => metadata.labels?.[label] === value);
 }
-
-const caSecretOf = (authority: string) => `${authority}-key`;
 
 function issuerObject(world: World, kind: string, name: string): KubeObject | undefined {
   const issuer = world.certManager.issuers.get(`${kind}/${name}`);

@@ -110,6 +110,15 @@ export async function renew(kube: Kube, namespace: string, name: string): Promis
   });
 }
 
+/** Gives the CA of an issuer a new key, as docs/certificates.md says for a stolen one. */
+export async function rekey(kube: Kube, namespace: string, name: string): Promise<void> {
+  const setPolicy = (rotationPolicy: string) =>
+    kube.edit(API, "Certificate", name, namespace, { spec: { privateKey: { rotationPolicy } } });
+  await setPolicy("Always");
+  await renew(kube, namespace, name);
+  await setPolicy("Never");
+}
+
 /** Creates an Issuer that can never sign: the Secret of its CA does not exist. */
 export async function makeBrokenIssuer(kube: Kube, namespace: string, name: string): Promise<void> {
   await kube.apply(object("Issuer", name, namespace, { ca: { secretName: "no-such-secret" } }));
@@ -131,7 +140,8 @@ async function makeCa(kube: Kube, namespace: string, name: string, issuer = `${n
       isCA: true,
       commonName: `${namespace} ${name}`,
       secretName: name,
-      privateKey: { algorithm: "ECDSA", size: 256, rotationPolicy: "Always" },
+      duration: "87600h",
+      privateKey: { algorithm: "ECDSA", size: 256, rotationPolicy: "Never" },
       issuerRef: { group: "cert-manager.io", kind: "Issuer", name: issuer },
     }),
   );

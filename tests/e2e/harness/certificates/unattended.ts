@@ -1,7 +1,7 @@
 import { eventually } from "../eventually";
 import type { Scenario } from "../scenario";
 import { ALIASES } from "./certificates";
-import { caOf, renew } from "./issuers";
+import { caOf, rekey, renew } from "./issuers";
 import { shakeHands } from "./tls-probe";
 
 /**
@@ -11,7 +11,7 @@ import { shakeHands } from "./tls-probe";
 export async function renewUnattended(scenario: Scenario): Promise<void> {
   const { kube, namespace, issuerName } = scenario;
   const before = await caOf(kube, issuerName, namespace);
-  await renew(kube, namespace, issuerName);
+  await rekey(kube, namespace, issuerName);
   await eventually("a new CA of the issuer", 60_000, async () => (await caOf(kube, issuerName, namespace)) !== before);
   for (const alias of ALIASES) await renew(kube, namespace, `etcd-${alias}-cert`);
   for (const { name } of await scenario.pods()) {

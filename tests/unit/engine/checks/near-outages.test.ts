@@ -14,6 +14,9 @@ const leaf = (from: number, to: number, more: Partial<LeafTerm> = {}): LeafTerm 
 const renewed = (days: number, by: Partial<CaTerm> = {}): Pick<LeafTerm, "renewal"> => ({
   renewal: { at: at(days), everyMs: 60 * 86_400_000, by: { label: "Issuer data/ca", trusted: true, ...by } },
 });
+const forgotten = (more: object): Pick<LeafTerm, "loaded"> => ({
+  loaded: { by: "deployment/a", from: undefined, isUndeclared: true, ...more },
+});
 const intermediate = { subject: "CN=middle", fix: "Renew that CA" };
 const supplied = { path: "tls.secrets.server", what: "the certificate in Secret own", fix: "Put a renewed one there" };
 const [issuer, given, own] = [tlsSpec(), givenSpec(), ownCaSpec()];
@@ -26,7 +29,14 @@ test.each<[string, EtcdSpec, LeafTerm]>([
   ["the CA of Issuer data/ca expires", issuer, leaf(0, 90, { caEnds: at(10), ...renewed(60) })],
   ["the intermediate CA CN=middle", issuer, leaf(0, 90, { caEnds: at(10), intermediate, ...renewed(60) })],
   ["cert-manager has not renewed it", issuer, leaf(-80, 10, renewed(-20))],
-  ["rotationPolicy: Never", issuer, leaf(-50, 40, renewed(10, { renewal: { at: at(9.9), rekeys: true } }))],
+  [
+    "rotationPolicy: Never",
+    issuer,
+    leaf(0, 90, renewed(60, { rekeying: { at: at(2400), namespace: "data", name: "ca" } })),
+  ],
+  ["rollout restart deployment/a", issuer, leaf(0, 13, forgotten({ isOutdated: true, isRestartable: true }))],
+  ["Replace its pods", issuer, leaf(0, -1, forgotten({ by: "pod/a", isOutdated: true }))],
+  ["confirm that: run `it`", issuer, leaf(0, 70, forgotten({ former: { ends: at(13), confirm: "`it`" } }))],
   ["db-server-held expires", own, leaf(-80, 10, { hasOwnCa: true, isHeld: true })],
   ["the old CA expires", own, leaf(0, 90, { hasOwnCa: true, isHeld: true, caEnds: at(10) })],
 ])("an outage is near: %s", (text, spec, term) => {
@@ -42,8 +52,21 @@ test.each<[string, EtcdSpec, LeafTerm]>([
   ["the CA has been renewed", issuer, leaf(0, 90, { caEnds: at(5), ...renewed(60, { exchangedFrom: at(1) }) })],
   ["the CA will be", issuer, leaf(0, 9, { caEnds: at(5), ...renewed(6, { renewal: { at: at(2), rekeys: false } }) })],
   ["the chain is replaced before", issuer, leaf(0, 3, { caEnds: at(10), intermediate, ...renewed(2) })],
-  ["a later update trusts the next key", issuer, leaf(0, 40, renewed(10, { renewal: { at: at(5), rekeys: true } }))],
+  ["an application has more than two weeks", issuer, leaf(0, 15, forgotten({ isOutdated: true }))],
+  ["a restart would load the same certificate", issuer, leaf(0, 1, forgotten({ from: at(0.5) }))],
   ["a later update restarts the application", issuer, leaf(0, 1, { loaded: { by: "deployment/a", from: at(0.5) } })],
 ])("none is near if %s", (_, spec, term) => {
   expect(nearOutages(spec, [term], NOW)).toEqual([]);
+});
+
+test.each([
+  { days: 90, renewBefore: 0.5, isUndeclared: undefined, fails: true },
+  { days: 90, renewBefore: 1, isUndeclared: undefined, fails: false },
+  { days: 90, renewBefore: 1, isUndeclared: true, fails: true },
+  { days: 90, renewBefore: 2, isUndeclared: true, fails: false },
+  { days: 11, renewBefore: 0.5, isUndeclared: true, fails: false },
+])("a renewal must leave a daily job the time to restart an application: %j", (each) => {
+  const { days, renewBefore, isUndeclared, fails } = each;
+  const terms = [leaf(10 - days, 10, renewed(10 - renewBefore)), leaf(0, 10, forgotten({ isUndeclared }))];
+  expect(nearOutages(issuer, terms, NOW)).toEqual(fails ? [expect.stringContaining("renewBefore")] : []);
 });

@@ -111,30 +111,10 @@ test("the result equals a simulation of a cluster without updates, for random ce
 describe("the note in a preview", () => {
   const rekeyed = (caDays: number) => [leaf(ca({ renewal: { at: at(caDays), rekeys: true } }))];
 
-  test("says when to run an update, and how to make it unnecessary", () => {
-    const note = trustExpiryNote(rekeyed(130), NOW);
-    expect(note?.urgent).toBe(false);
-    expect(note?.text).toBe(
-      "the members' certificates stay trusted until 2026-06-30T00:00Z without an update: Issuer data/ca renews its CA with another key on 2026-05-11T00:00Z, and cert-manager then renews the peer certificate with it. Run an update between 2026-05-11T00:00Z and 2026-06-30T00:00Z, or give the CA a longer duration or privateKey.rotationPolicy: Never (docs/certificates.md, When an update is due)",
+  test("says when to run an update", () => {
+    expect(trustExpiryNote(rekeyed(130), NOW)?.text).toBe(
+      "the members' certificates stay trusted until 2026-06-30T00:00Z without an update: Issuer data/ca renews its CA with another key on 2026-05-11T00:00Z, and cert-manager then renews the peer certificate with it. Run an update between 2026-05-11T00:00Z and 2026-06-30T00:00Z",
     );
-  });
-
-  test("is urgent if there is no time for an update between the two renewals", () => {
-    const note = trustExpiryNote(rekeyed(60), NOW);
-    expect(note?.urgent).toBe(true);
-    expect(note?.text).toContain(
-      "There is not enough time for an update between the two: give the CA a longer duration",
-    );
-  });
-
-  test("is urgent two weeks before the event, or a third of the renewal interval for short-lived leaves", () => {
-    const untrusted = (days: number, every: number) => [
-      leaf(ca({ trusted: false }), { renewal: { at: at(days), everyMs: every * DAY, by: ca({ trusted: false }) } }),
-    ];
-    expect(trustExpiryNote(untrusted(13, 60), NOW)?.urgent).toBe(true);
-    expect(trustExpiryNote(untrusted(15, 60), NOW)?.urgent).toBe(false);
-    expect(trustExpiryNote(untrusted(2, 3), NOW)?.urgent).toBe(false);
-    expect(trustExpiryNote(untrusted(0.9, 3), NOW)?.urgent).toBe(true);
   });
 
   test("says that the CA is not known until it signs", () => {
@@ -146,8 +126,6 @@ describe("the note in a preview", () => {
   test("says that only an update renews a leaf without cert-manager", () => {
     const note = trustExpiryNote([{ alias: "server", ends: at(90) }], NOW);
     expect(note?.text).toContain("the server certificate expires then, and only an update renews it");
-    expect(note?.urgent).toBe(false);
-    expect(trustExpiryNote([{ alias: "server", ends: at(13) }], NOW)?.urgent).toBe(true);
   });
 
   test("says that the CA expires if that is the earliest event", () => {
@@ -166,7 +144,7 @@ describe("the note in a preview", () => {
 
   test("is one short line if nothing is to be done for half a year", () => {
     const text = "the members' certificates stay trusted until 2032-07-28T00:00Z without an update";
-    expect(trustExpiryNote(rekeyed(2400), NOW)).toEqual({ text, urgent: false });
+    expect(trustExpiryNote(rekeyed(2400), NOW)).toEqual({ text });
   });
 
   test("is absent if nothing expires", () => expect(trustExpiryNote([leaf(ca())], NOW)).toBeUndefined());

@@ -26,7 +26,7 @@ describe.each(["ca", "vault"] as const)("an intermediate of a %s issuer that exp
       const cluster = new Cluster(ports, spec);
       expect((await trustOutputs(cluster)).trustHoldsUntil).toBe(end.toISOString());
       const note = trustExpiryNote(await readCertificateLifetimes(cluster), ports.clock.now());
-      expect(note).toEqual({ urgent: true, needsMore: true, text: expect.stringContaining("intermediate CA CN=mid") });
+      expect(note).toEqual({ needsMore: true, text: expect.stringContaining("intermediate CA CN=mid") });
     });
   });
 

@@ -68,6 +68,7 @@ export * from "./peer-services";
 export {
   containsCertificate,
   isBlank,
+  isVersion1,
   type LeafFiles,
   orFault,
   PemError,

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
-import { type LeafAlias, type LeafSpec, orFault, PemError, readLeaf, type TlsSpec } from "../../config";
+import { isVersion1, type LeafAlias, type LeafSpec, orFault, PemError, readLeaf, type TlsSpec } from "../../config";
 import { isDeferred } from "../arguments/inputs";
 import { readingArgsOf, runError } from "../arguments/run-error";
 import { type OwnLeaf, signLeaves } from "../certificates/own-ca";
@@ -45,7 +45,8 @@ function findCa(cas: string | undefined, key = ""): Found {
   if (read instanceof PemError) throw runError(`${read.file === "key" ? "caKey" : "ca"}: ${read.message}`);
   const all = read.certificate.split(/(?=-----BEGIN)/).map((pem) => new X509Certificate(pem));
   const [signer] = all as [X509Certificate];
-  if (!signer.ca)
+  // Go trusts a certificate of version 1 as a CA if it is in the bundle, as all of `ca` are.
+  if (!signer.ca && !isVersion1(signer))
     throw runError(
       `caKey: belongs to ${signer.subject.replaceAll("\n", ", ")}, which is not a CA. Pass the key of the CA in \`ca\``,
     );

@@ -30,6 +30,11 @@ const BEGINNINGS = (
   ] as const
 ).map(([format, bytes]) => ({ format, pattern: new RegExp(`^(?:${bytes})`) }));
 
+/** X.509 version 1 has no version field, and no extensions that could say whether a certificate is a CA. */
+export function isVersion1({ raw }: X509Certificate): boolean {
+  return new RegExp(`^${SEQUENCE}${SEQUENCE}02`).test(raw.toString("hex", 0, 32));
+}
+
 /** The items in binary data; empty if the format is unknown. */
 export function derParts(der: Buffer): Part[] {
   const beginning = der.toString("hex", 0, 32);

@@ -11,7 +11,7 @@ import {
   setting,
 } from "./difference";
 import { hasTls } from "./running-tls";
-import { clientUrls, hostOf, parseUrls, portOf, schemeOf, urlsOf } from "./urls";
+import { clientUrls, hostOf, otherUrls, parseUrls, portOf, schemeOf, urlsOf } from "./urls";
 
 /* Compares where a member listens, and where it tells others to connect. */
 
@@ -74,6 +74,16 @@ export function* httpPort({ etcd, spec }: Candidate): Iterable<Difference> {
     keep: /^\d+$/.test(found) ? setting(["settings", "httpPort"], Number(found), portsOf) : undefined,
     byHand: "Move these clients to one port that is the same on all hosts, and set the key to it",
   };
+}
+
+export function* sockets({ etcd }: Candidate): Iterable<Difference> {
+  for (const [flag, url] of otherUrls(etcd))
+    yield {
+      name: flag,
+      path: "adopt",
+      what: `has ${url} in --${flag}, and would lose it`,
+      byHand: "Move its clients to one of the member's other URLs",
+    };
 }
 
 /** Nobody dials a single member, so it may be registered under another address. */
@@ -177,6 +187,14 @@ export function* urls(member: Candidate): Iterable<Difference> {
     yield* changed("listen-client-urls", "serves clients at", {
       lost: before.filter((url) => !isCovered(url)),
       added: after.filter((url) => !before.includes(url) && !isHarmless(url)),
+    });
+
+  const http = listened(urlsOf(etcd, "listen-client-http-urls"));
+  const nextHttp = listened(urlsOf(next, "listen-client-http-urls"));
+  if (http.length > 0 && nextHttp.length > 0 && !movesClients(member))
+    yield* changed("listen-client-http-urls", "serves HTTP at", {
+      lost: http.filter((url) => !nextHttp.includes(url) && !nextHttp.includes(url.replace(LOCAL, ALL))),
+      added: nextHttp.filter((url) => !http.includes(url) && !url.includes(`${LOCAL}:`)),
     });
 
   const advertised = (each: Pick<InstalledEtcd, "flags">): string[] =>

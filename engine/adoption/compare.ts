@@ -11,11 +11,12 @@ import {
   type Program,
   placeOf,
 } from "./difference";
-import { flags, impossibleMix, variables } from "./flags";
+import { flags, gatewayCertificate, impossibleMix } from "./flags";
 import * as installation from "./installation";
 import { strangers } from "./strangers";
 import * as tls from "./tls";
 import { unitSettings } from "./unit-settings";
+import { variables } from "./variables";
 
 /*
  * Decides about every difference between the running members and the program. It is one that the program asks for, one
@@ -36,6 +37,7 @@ const COMPARISONS: Comparison[] = [
   addresses.clientAddress,
   addresses.clientListener,
   addresses.httpPort,
+  addresses.sockets,
   tls.tls,
   tls.clientAuth,
   tls.plaintext,
@@ -43,6 +45,7 @@ const COMPARISONS: Comparison[] = [
   tls.addedCas,
   tls.peerCas,
   flags,
+  gatewayCertificate,
   strangers,
   variables,
   unitSettings,

@@ -1,6 +1,8 @@
 import { parse } from "yaml";
+import { isEtcdFlag, minorOf } from "../../config";
 import type { RunningEtcd } from "../ports";
 import { isReadBy, normalized } from "./process-flags";
+import { isUnused } from "./unused-flags";
 
 /* From embed/config.go of etcd 3.5.37, 3.6.18 and 3.7.5. */
 
@@ -33,11 +35,22 @@ const SECTIONS = new Map<string, Record<string, string>>([
 /** Top-level keys whose flag has a different name. */
 const RENAMED = new Map([["experimental-snapshot-catch-up-entries", "experimental-snapshot-catchup-entries"]]);
 
-/** Keys of etcd's sample file that a running member does not use. Not every release has their flags. */
-const UNUSED = /^(discovery|proxy)(-|$)/;
+/** Names of flags that etcd ignores at the top level of the file. As flags, they would begin to have an effect. */
+const IGNORED = [
+  // It reads them only in a section.
+  /^(peer-)?((client-)?(cert|key)-file|trusted-ca-file|client-cert-auth|auto-tls)$/,
+  /^(client-cert-allowed-hostname|peer-cert-allowed-(cn|hostname)|peer-skip-client-san-verification)$/,
+  /^socket-reuse-(address|port)$/,
+  // The file has no key for them, or spells it differently.
+  /^((client|peer)-crl-file|raft-(read|write)-timeout|experimental-snapshot-catchup-entries)$/,
+];
 
-/** etcd ignores these flag names at the top level of the file. */
-const ONLY_IN_SECTIONS = /(cert|key|ca|crl)-file$|client-cert-auth$|auto-tls$|cert-allowed-|^socket-/;
+function isIgnored(key: string, etcd: RunningEtcd): boolean {
+  if (key === "experimental-peer-skip-client-san-verification" && etcd.version && minorOf(etcd.version) === "3.5")
+    return true;
+  const isOfOtherRelease = isEtcdFlag(key) && !isReadBy(etcd, key);
+  return isOfOtherRelease || isUnused(key) || IGNORED.some((pattern) => pattern.test(key));
+}
 
 /** The file specifies these durations in nanoseconds. */
 const DURATION =
@@ -56,14 +69,11 @@ interface Setting {
  * ignores all flags and environment variables.
  */
 export function withConfigFile(etcd: RunningEtcd, text: string): RunningEtcd {
-  const settings = settingsIn(text, etcd);
-  const known = settings.flatMap(({ key, flag, value }) => {
-    if (flag === undefined || (key === flag && ONLY_IN_SECTIONS.test(key))) return [];
-    return [[flag, typeof value === "bigint" && DURATION.test(flag) ? duration(value) : textOf(value)]];
-  });
-  const unknownKeys = settings
-    .filter(({ key, flag, value }) => flag === undefined && !isEmpty(value) && !UNUSED.test(key))
-    .map(({ key }) => key);
+  const settings = settingsIn(text, etcd).filter(({ key, value }) => value !== null && !isIgnored(key, etcd));
+  const known = settings.flatMap(({ flag, value }) =>
+    flag === undefined ? [] : [[flag, DURATION.test(flag) ? duration(textOf(value)) : textOf(value)]],
+  );
+  const unknownKeys = settings.filter(({ flag, value }) => flag === undefined && !isEmpty(value)).map(({ key }) => key);
   const file = etcd.flags["config-file"]!;
   const flags = { ...normalized(Object.fromEntries(known), etcd.folder), "config-file": file };
   return { ...etcd, flags, unknownKeys };
@@ -84,7 +94,7 @@ function settingsIn(text: string, etcd: RunningEtcd): Setting[] {
 
 /** Not `false` or 0, which may turn off something that is on by default. */
 function isEmpty(value: unknown): boolean {
-  return value === null || value === "" || (typeof value === "object" && Object.keys(value).length === 0);
+  return value === "" || (value instanceof Object && Object.keys(value).length === 0);
 }
 
 /** A file that was deleted or damaged after etcd started yields no settings. */
@@ -102,9 +112,9 @@ function entriesOf(section: unknown): [string, unknown][] {
 }
 
 function textOf(value: unknown): string {
-  return [value ?? []].flat().join(",");
+  return [value].flat().join(",");
 }
 
-function duration(nanoseconds: bigint): string {
-  return nanoseconds % 1_000_000_000n === 0n ? `${nanoseconds / 1_000_000_000n}s` : `${nanoseconds}ns`;
+function duration(nanoseconds: string): string {
+  return nanoseconds === "0" ? "0s" : `${nanoseconds}ns`.replace(/0{9}ns$/, "s");
 }

@@ -10,28 +10,19 @@ import {
   minorOf,
 } from "../../config";
 import type { AdoptionProblem, ArgumentEdit, InstalledEtcd } from "../ports";
-import {
-  type Candidate,
-  type Difference,
-  isSet,
-  type Keep,
-  nextFlags,
-  ONE_AT_A_TIME,
-  RESTART,
-  setting,
-} from "./difference";
+import { type Candidate, type Difference, isSet, nextFlags, ONE_AT_A_TIME, RESTART, setting } from "./difference";
 import { defaultOf, isDefault } from "./etcd-defaults";
 import { hasTls } from "./running-tls";
-import { keptDropIns } from "./unit-settings";
+import { isUnused } from "./unused-flags";
 
-/* Compares the flags and variables that etcd reads. */
-
-/** Flags that only a member without data reads, and v2 proxy flags, which do not apply to a member. */
-const UNUSED = /^(initial-cluster|discovery|proxy|self-signed-cert-validity)/;
+/* Compares the flags that etcd reads. */
 
 /** Flags that the comparisons of the installation, the addresses and TLS cover. */
-const ELSEWHERE =
-  /^(name|(data|wal)-dir|config-file|(listen|(initial-)?advertise)-.*|(.*-)?(cert|key|trusted-ca)-file|(peer-)?(client-cert-auth|auto-tls))$/;
+const ELSEWHERE = [
+  /^(name|data-dir|wal-dir|config-file)$/,
+  /^(listen-(client|client-http|peer|metrics)|advertise-client|initial-advertise-peer)-urls$/,
+  /^(peer-)?((client-)?(cert|key)-file|trusted-ca-file|client-cert-auth|auto-tls)$/,
+];
 
 const OF_TLS = /^(tls-min-version|cipher-suites)$/;
 
@@ -43,15 +34,21 @@ const ARGUMENTS: Record<string, string[]> = {
   "auto-compaction-retention": ["settings", "autoCompaction", "retention"],
 };
 
+/** etcd 3.5 does not compact without a mode, and has no default for it in a config file. */
+function lacksMode(flags: Record<string, string>, minor: Minor): boolean {
+  return minor === "3.5" && (flags["auto-compaction-mode"] ?? ("config-file" in flags ? "" : "periodic")) === "";
+}
+
 /** The flags that make a member behave differently from etcd's defaults. */
 function inEffect(flags: Record<string, string>, minor: Minor): Record<string, string> {
-  const compacts = !isDefault("auto-compaction-retention", flags["auto-compaction-retention"] ?? "0", minor);
+  const retention = lacksMode(flags, minor) ? "0" : (flags["auto-compaction-retention"] ?? "0");
+  const compacts = !isDefault("auto-compaction-retention", retention, minor);
   const entries = Object.entries(flags).filter(
     ([flag, value]) =>
-      !UNUSED.test(flag) &&
-      !ELSEWHERE.test(flag) &&
+      !isUnused(flag) &&
+      !ELSEWHERE.some((pattern) => pattern.test(flag)) &&
       !isDefault(flag, value, minor) &&
-      (compacts || flag !== "auto-compaction-mode"),
+      (compacts || !/^auto-compaction-(mode|retention)$/.test(flag)),
   );
   return Object.fromEntries(entries);
 }
@@ -84,6 +81,18 @@ export function* flags(member: Candidate): Iterable<Difference> {
   }
 }
 
+/** The HTTP gateway connects to its own member with this certificate, and without the flag with the server's. */
+export function* gatewayCertificate({ etcd }: Candidate): Iterable<Difference> {
+  const { "client-cert-file": file, "cert-file": server } = etcd.flags;
+  if (file === undefined || file === server) return;
+  yield {
+    name: "client-cert-file",
+    path: "adopt",
+    what: `runs with --client-cert-file=${file}, but its HTTP gateway would use the server certificate instead`,
+    byHand: "If clients use the gateway, make sure that the server certificate is also valid for client authentication",
+  };
+}
+
 /** Compaction is on by default, and deletes history for good. */
 function isFromDefaults(member: Candidate, flag: string): boolean {
   return (
@@ -110,10 +119,14 @@ function changedFlag({ etcd, issues }: Candidate, flag: string, minor: Minor, ne
   const value = presentOn(etcd);
   const path = ARGUMENTS[flag] ?? ["extraArgs", flag];
   const keep = setting(path, flag === "cipher-suites" ? value.split(",") : value, presentOn);
+  const isIgnored = flag === "auto-compaction-retention" && flag in etcd.flags && lacksMode(etcd.flags, minor);
+  const now = isIgnored
+    ? `does not compact, because etcd 3.5 ignores ${flag} without auto-compaction-mode`
+    : `runs with --${flag}=${value}`;
   return {
     name: flag,
     path: path.reduce(joinPath, ""),
-    what: `runs with --${flag}=${value}, and would ${next === undefined ? "lose this setting" : `get ${next}`}`,
+    what: `${now}, and would ${next === undefined ? "lose this setting" : `get ${next}`}`,
     keep: { ...keep, edits: [...keep.edits, ...(issues ? requiredNames(flag, value) : [])] },
     byHand: "Set it to the value for all members",
     // Without it, every certificate of the CA would get in.
@@ -159,37 +172,4 @@ export function impossibleMix({ spec, etcd }: Candidate): AdoptionProblem[] {
     if (error instanceof ConfigError) return error.problems.map((each) => ({ ...each, code: "ETCD_HOST_MISMATCH" }));
     throw error;
   }
-}
-
-/** Variables of Go and gRPC that hold no secret. The values of all others are never printed. */
-const PUBLIC = /^(GO(GC|MAXPROCS|MEMLIMIT|DEBUG|TRACEBACK)|GRPC_GO_\w+|SSL_CERT_(FILE|DIR)|TZ)$/;
-
-/** The variables that systemd or a shell sets, and those meant for etcdctl. */
-const NOT_FOR_ETCD =
-  /^(PATH|LANG(UAGE)?|LC_\w+|HOME|USER|LOGNAME|SHELL|SHLVL|(OLD)?PWD|TERM|_|INVOCATION_ID|JOURNAL_STREAM|NOTIFY_SOCKET|WATCHDOG_\w+|SYSTEMD_\w+|MEMORY_PRESSURE_\w+|\w+_DIRECTORY|ETCDCTL_\w+|DAEMON_ARGS)$/;
-
-export function* variables({ spec, etcd }: Candidate): Iterable<Difference> {
-  const dropIns = Object.values(keptDropIns(etcd)).join("\n");
-  for (const [name, value] of Object.entries(etcd.variables)) {
-    const stays = spec.extraEnv.some((each) => each.name === name) || isSetIn(dropIns, name);
-    if (stays || value === "" || NOT_FOR_ETCD.test(name) || (name === "GOMAXPROCS" && value === etcd.cpus)) continue;
-    const keep: Keep = {
-      fix: `Add { name: "${name}", value: ${JSON.stringify(value)} }`,
-      edits: [[["extraEnv", { name }, "value"], value]],
-      presentOn: (each) => each.variables[name] ?? "none",
-    };
-    const shown = PUBLIC.test(name) ? `${name}=${value}` : `the variable ${name}`;
-    yield {
-      name,
-      path: "extraEnv",
-      what: `runs with ${shown}, and would lose it`,
-      keep: PUBLIC.test(name) ? keep : undefined,
-      byHand: `To keep it, set it with \`Environment=\` in a drop-in of its own (\`systemctl edit ${spec.hosts!.service}\`)`,
-    };
-  }
-}
-
-function isSetIn(dropIns: string, name: string): boolean {
-  const lines = dropIns.split("\n").filter((line) => /^\s*Environment\s*=/.test(line));
-  return lines.some((line) => line.split(/[\s"'=]+/).includes(name));
 }

@@ -2,7 +2,8 @@ import type { EtcdSpec } from "../../config";
 import { layoutOf } from "../../manifests";
 import type { FoundHost, InstalledEtcd } from "../ports";
 import { hasTls } from "./running-tls";
-import { keptSettings, replacedDropIns } from "./unit-settings";
+import { replacedDropIns } from "./unit-file";
+import { keptSettings } from "./unit-settings";
 
 /** Lines for the preview: what an adoption keeps, and the changes that it always makes. */
 export function adoptionNotes(spec: EtcdSpec, found: FoundHost[]): string[] {

@@ -1,59 +1,64 @@
 import { posix } from "node:path";
-import { DEFINES_PROCESS, layoutOf, OPEN_FILES } from "../../manifests";
+import { layoutOf, OPEN_FILES, ownDropIns } from "../../manifests";
 import type { RunningEtcd } from "../ports";
 import { type Candidate, type Difference, ONE_AT_A_TIME, RESTART } from "./difference";
+import { isCommand, isDependency, isLost, isManagedDirectory, isPortable, isReplaced } from "./unit-directives";
+import { byFileName, replacedDropIns, type Setting, settingsOf } from "./unit-file";
 
 /* Compares the settings of a member's unit. Those that the new unit file does not determine move to a drop-in. */
 
-/** A line of a unit file, such as `LimitNOFILE=40000`. */
-interface Setting {
-  section: string;
-  name: string;
-  value: string;
+type Line = Pick<Setting, "section" | "name" | "value">;
+
+/** The dependencies that the new unit file has, or that follow from them. */
+const IMPLIED: Record<string, RegExp> = {
+  After: /^(network(-online|-pre)?|local-fs|basic|sysinit)\.target$/,
+  Wants: /^network-online\.target$/,
+};
+
+/** Of these, only the last line counts. */
+const SINGLE = /^(Restart|RestartSec|DynamicUser|WatchdogSec|RemainAfterExit|User|LimitNOFILE)$/;
+
+const RELOAD = "run `systemctl daemon-reload`";
+
+function inEffect(etcd: RunningEtcd): Setting[] {
+  const all = settingsOf(etcd);
+  const isOverridden = (setting: Setting, index: number): boolean =>
+    !isDependency(setting) &&
+    all
+      .slice(index + 1)
+      .filter(({ section, name }) => section === setting.section && name === setting.name)
+      .some(({ value }) => value === "" || SINGLE.test(setting.name));
+  // An empty set of capabilities is the strictest one.
+  const isReset = ({ name, value }: Setting): boolean => value === "" && name !== "CapabilityBoundingSet";
+  return all.filter((setting, index) => !isReset(setting) && !isOverridden(setting, index));
 }
 
-/** Settings that the adoption reads from the process, that only describe the service, or that concern how it is started. */
-const REPLACED =
-  /^(Description|Documentation|Type|NotifyAccess|User|Group|Exec(Start|Reload)|Environment|EnvironmentFile|PassEnvironment|WorkingDirectory|Timeout(Start)?Sec|PermissionsStartOnly|PIDFile|DynamicUser)$/;
-
-/** Commands may depend on the variables and files of the previous installation. */
-const COMMAND = /^Exec(Condition|StartPre|StartPost|Stop|StopPost)$/;
-
-const DEPENDENCY = /^(After|Before|Wants|Requires)$/;
-
-/** Units that the service no longer needs, or that are always available when it starts. */
-const COMMON =
-  /^((network|network-online|network-pre|local-fs|nss-lookup|basic|sysinit|multi-user)\.target|(syslog|network|systemd-networkd|NetworkManager)\.service)$/;
-
-function definesProcess(text: string): boolean {
-  return new RegExp(DEFINES_PROCESS.replaceAll("[[:space:]]", "[ \\t]"), "m").test(text);
+function moves(setting: Setting, all: Setting[]): boolean {
+  const { name, value, stays } = setting;
+  if (stays || isReplaced(setting) || isCommand(setting) || isLost(setting)) return false;
+  if (Object.hasOwn(IMPLIED, name)) return !value.split(/\s+/).every((unit) => IMPLIED[name]!.test(unit));
+  // A new member exits until it is added, so a unit must restart it at least after a failure.
+  if (name === "Restart") return value === "always";
+  if (name === "RestartSec") return !/^5s?$/.test(value);
+  return name !== "PermissionsStartOnly" || all.some((each) => each.stays && isCommand(each));
 }
 
-/** The drop-ins that stay in effect. The rest would break the new unit file, and are set aside like the old unit file. */
-export function keptDropIns({ dropIns }: RunningEtcd): Record<string, string> {
-  return Object.fromEntries(Object.entries(dropIns).filter(([, text]) => !definesProcess(text)));
-}
-
-export function replacedDropIns({ dropIns }: RunningEtcd): string[] {
-  return Object.keys(dropIns).filter((path) => definesProcess(dropIns[path]!));
-}
-
-function replacedSettings(etcd: RunningEtcd): Setting[] {
-  const all = [etcd.unit, ...replacedDropIns(etcd).map((path) => etcd.dropIns[path]!)].flatMap(settingsIn);
-  // An empty value resets a setting.
-  const isReset = ({ name }: Setting, index: number): boolean =>
-    all.slice(index).some((later) => later.name === name && later.value === "");
-  return all.filter((setting, index) => !isReset(setting, index));
+function movedSettings(etcd: RunningEtcd): Setting[] {
+  const all = inEffect(etcd);
+  return all.filter((setting) => moves(setting, all));
 }
 
 /** `user`: the user that the member will run as. */
-export function keptSettings(etcd: RunningEtcd, user: string): Setting[] {
-  const kept = replacedSettings(etcd).filter(
-    (setting) => setting.section !== "Install" && !COMMAND.test(setting.name) && matters(setting),
-  );
+export function keptSettings(etcd: RunningEtcd, user: string): Line[] {
+  const line = (name: string, value: string): Line => ({ section: "Service", name, value });
   // The unit's group is named after its user, and the previous group may give access to files.
   const hasOtherGroup = user === etcd.user && user !== etcd.group;
-  return [...kept, ...(hasOtherGroup ? [{ section: "Service", name: "SupplementaryGroups", value: etcd.group }] : [])];
+  return [
+    // A timeout for the start would kill a member that waits for its quorum.
+    ...movedSettings(etcd).map((each) => (each.name === "TimeoutSec" ? line("TimeoutStopSec", each.value) : each)),
+    ...(etcd.openFiles > OPEN_FILES ? [line("LimitNOFILE", String(etcd.openFiles))] : []),
+    ...(hasOtherGroup ? [line("SupplementaryGroups", etcd.group)] : []),
+  ];
 }
 
 /** The drop-in with the kept settings, or undefined if there are none. */
@@ -70,57 +75,123 @@ export function adoptedDropIn(etcd: RunningEtcd, user: string): string | undefin
   ].join("\n");
 }
 
-export function* unitSettings({ spec, etcd }: Candidate): Iterable<Difference> {
-  const { service } = spec.hosts!;
-  const { dropIns } = layoutOf(spec.hosts!);
-  const [settings, staying] = [replacedSettings(etcd), Object.values(keptDropIns(etcd)).flatMap(settingsIn)];
-  const lost = settings.filter(({ name }) => COMMAND.test(name) && !staying.some((each) => each.name === name));
-  // A command line may have a password.
-  for (const name of new Set(lost.map((each) => each.name)))
-    yield {
-      name,
-      path: "adopt",
-      what: `has ${name}= in its unit, and would no longer run that command`,
-      byHand: `To keep it, move it to a drop-in of its own (\`systemctl edit ${service}\`)`,
-    };
-  if (settings.some(({ name, value }) => name === "DynamicUser" && /^(1|yes|true|on)$/i.test(value)))
-    yield {
-      name: "DynamicUser",
-      path: "adopt",
-      what: "runs with DynamicUser=, so its user exists only while that unit runs",
-      byHand: `${ONE_AT_A_TIME}, remove the setting, set User= to a system user, ${RESTART}`,
-      mustStay: true,
-    };
+/** No difference quotes a value: a command line may have a password. */
+export function* unitSettings(member: Candidate): Iterable<Difference> {
+  const all = [
+    ...settingsOf(member.etcd).flatMap(environmentDifference),
+    ...inEffect(member.etcd).flatMap((setting) => {
+      const found = differenceOf(setting, member) ?? reordered(setting, member);
+      return found ? [{ name: setting.name, path: "adopt", ...found }] : [];
+    }),
+  ];
+  yield* new Map(all.map((each) => [each.what, each])).values();
+  const { service } = member.spec.hosts!;
+  const { dropIns } = layoutOf(member.spec.hosts!);
   // A drop-in in another directory belongs to a package, or also applies to other services.
-  for (const path of replacedDropIns(etcd).filter((each) => posix.dirname(each) !== dropIns))
+  for (const path of replacedDropIns(member.etcd).filter((each) => posix.dirname(each) !== dropIns))
     yield {
       name: path,
       path: "service",
       value: service,
       what: `has the drop-in ${path}, which would also change how the new unit file starts etcd`,
-      byHand: `Move it to ${dropIns}, and run \`systemctl daemon-reload\``,
+      byHand: `Move it to ${dropIns}, and ${RELOAD}`,
       mustStay: true,
     };
 }
 
-function matters({ name, value }: Setting): boolean {
-  if (name === "LimitNOFILE") return !(Number(value.split(":")[0]) <= OPEN_FILES);
-  if (DEPENDENCY.test(name)) return !value.split(/\s+/).every((unit) => COMMON.test(unit));
-  // A new member exits until it is added, so a unit must restart it at least after a failure.
-  if (name === "Restart") return value === "always";
-  if (name === "RestartSec") return !/^5s?$/.test(value);
-  return !REPLACED.test(name);
+type Finding = Pick<Difference, "what" | "byHand" | "mustStay">;
+
+function differenceOf(setting: Setting, member: Candidate): Finding | undefined {
+  const { etcd, spec } = member;
+  const { name, value, path, stays } = setting;
+  const has = `has ${name}= in ${path}`;
+  const remove = `Remove it, and ${RELOAD}`;
+  if (name === "LimitNOFILE" && stays && Number(value.split(":").at(-1)) < etcd.openFiles)
+    return { what: `may open ${etcd.openFiles} files, but ${has}, which would lower that limit`, byHand: remove };
+  if (isReplaced(setting)) return undefined;
+  if (isCommand(setting)) return commandDifference(setting, member);
+  if (name === "DynamicUser")
+    return {
+      what: "runs with DynamicUser=, so its user exists only while that unit runs",
+      byHand: `${ONE_AT_A_TIME}, remove the setting, set User= to a system user, ${RESTART}`,
+      mustStay: true,
+    };
+  if (isLost(setting) && !stays) return { what: `${has}, and would lose it` };
+  if (name === "WatchdogSec")
+    return {
+      what: `${has}, but etcd does not answer a watchdog, so systemd would keep killing it`,
+      byHand: remove,
+      mustStay: true,
+    };
+  const { user } = spec.hosts!;
+  if (isManagedDirectory(setting) && (user !== etcd.user || user !== etcd.group))
+    return { what: `${has}, so systemd would give all files in that directory to ${user}:${user}` };
+  if (isDependency(setting) || isPortable(setting)) return undefined;
+  return {
+    what: `${has}, and would keep it, but pulumi-etcd does not know its effect on the new unit`,
+    byHand: `If the member does not need it, remove it, and ${RELOAD}`,
+  };
 }
 
-function settingsIn(text: string): Setting[] {
-  let section = "";
-  return text
-    .replace(/^[ \t]*[#;].*\n/gm, "")
-    .replace(/\\\r?\n/g, " ")
-    .split(/\r?\n/)
-    .flatMap((line) => {
-      section = /^\s*\[(\w+)\]/.exec(line)?.[1] ?? section;
-      const [, name, value] = /^\s*(\w+)\s*=\s*(.*?)\s*$/.exec(line) ?? [];
-      return name ? [{ section, name, value: value! }] : [];
-    });
+/** These programs read no variables, and do not depend on the working directory if they get an absolute path. */
+const SELF_CONTAINED = /^[-+!]*(\/usr)?(\/bin\/)?((mkdir|chown|chmod|touch|test)( [\w:=+-]+)*( \/[^\s$]*)+|sleep \w+)$/;
+
+/** A command that fails takes the member with it. */
+function commandDifference({ name, value, path, stays }: Setting, { etcd, spec }: Candidate): Finding | undefined {
+  const { service, user } = spec.hosts!;
+  const all = inEffect(etcd);
+  const replaced = all.filter((each) => !each.stays);
+  const needs = (pattern: RegExp): boolean =>
+    !SELF_CONTAINED.test(value) && replaced.some((each) => pattern.test(each.name));
+  const how = [
+    ...(needs(/^(Pass)?Environment(File)?$/) ? ["without the variables of the previous unit"] : []),
+    ...(needs(/^WorkingDirectory$/) ? ["in another directory"] : []),
+    ...((replaced.find((each) => each.name === "User")?.value ?? "root") === user ? [] : [`as ${user}`]),
+  ].join(" and ");
+  if (stays)
+    return how === ""
+      ? undefined
+      : {
+          what: `has ${name}= in ${path}, and would run that command ${how}`,
+          byHand: "Make sure that it works that way, or remove it: if it fails, the member may not start",
+        };
+  if (all.some((each) => each.stays && each.name === name && each.value === value)) return undefined;
+  const move = `To keep it, move it to a drop-in of its own (\`systemctl edit ${service}\`)`;
+  return {
+    what: `has ${name}= in its unit, and would no longer run that command`,
+    byHand: how === "" ? move : `${move}. It then runs ${how}, which you must accept, too`,
+  };
+}
+
+/** The new unit file has variables of its own, and etcd exits if a variable repeats one of its flags. */
+function environmentDifference({ name, value, path, stays }: Setting): Difference[] {
+  const clears = name === "Environment" && value === "";
+  if (!stays || !(clears || (/^(Pass)?Environment$/.test(name) && /\bETCD_/.test(value)))) return [];
+  return [
+    {
+      name,
+      path: "adopt",
+      what: `has ${name}= in ${path}, which would ${clears ? "clear the variables of" : "add etcd's variables to"} the new unit`,
+      byHand: `Move that line to the end of [Service] in the unit file, and ${RELOAD}`,
+      mustStay: true,
+    },
+  ];
+}
+
+/** A setting that moves takes another place among the drop-ins that stay, and the last one wins. */
+function reordered(setting: Setting, { etcd, spec }: Candidate): Finding | undefined {
+  const all = inEffect(etcd);
+  if (setting.section !== "Service" || !moves(setting, all)) return undefined;
+  const { adopted } = ownDropIns(spec.hosts!);
+  const wasBefore = (path: string): boolean => setting.path === etcd.unitPath || byFileName(setting.path, path) < 0;
+  const other = settingsOf(etcd).find(
+    ({ name, value, path, stays }) =>
+      stays && name === setting.name && value !== setting.value && wasBefore(path) !== byFileName(adopted, path) < 0,
+  );
+  return (
+    other && {
+      what: `has ${setting.name}= in ${setting.path} and in ${other.path}, which would apply in the opposite order`,
+      byHand: `Keep it in only one of these files, and ${RELOAD}`,
+    }
+  );
 }

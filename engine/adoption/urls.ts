@@ -17,10 +17,19 @@ export function urlsOf({ flags }: Flagged, flag: keyof typeof DEFAULT_URLS): URL
   return parseUrls((flags[flag] ?? DEFAULT_URLS[flag]).split(","));
 }
 
+/** The entries of each URL flag that `urlsOf` leaves out, such as Unix sockets. */
+export function otherUrls({ flags }: Flagged): [flag: string, url: string][] {
+  return Object.keys(DEFAULT_URLS).flatMap((flag) =>
+    (flags[flag]?.split(",") ?? []).flatMap((url): [string, string][] =>
+      parseUrls([url]).length === 0 ? [[flag, url.trim()]] : [],
+    ),
+  );
+}
+
 export function parseUrls(urls: string[]): URL[] {
   // Go takes a missing host for all addresses.
   const texts = urls.map((url) => url.trim().replace("://:", "://0.0.0.0:"));
-  return texts.flatMap((url) => (URL.canParse(url) ? [new URL(url)] : []));
+  return texts.flatMap((url) => (/^https?:/i.test(url) && URL.canParse(url) ? [new URL(url)] : []));
 }
 
 /** `URL` omits the usual port of a scheme. */

@@ -91,7 +91,8 @@ export const install: Action<HostsWork, OperationKind | undefined> = {
     if (hasLostMajority(cluster.spec, presence)) return { result: "none" };
     if (isEarly) {
       await assertQuotaLeft(cluster);
-      return { steps: [EARLY_STEP], result: "reissue" };
+      const adopts = presence.facts.some(({ isForeign }) => isForeign);
+      return { steps: [{ ...EARLY_STEP, ...(adopts && { adopts }) }], result: "reissue" };
     }
     const lost = await cluster.ports.hosts.lostFolders();
     return { steps: lost.flatMap(restoreStep), mends: lost.length > 0, result: undefined };

@@ -1,5 +1,5 @@
 import type { X509Certificate } from "node:crypto";
-import { keyName } from "../../config";
+import { isVersion1, keyName } from "../../config";
 import { WARN_MS } from "../checks";
 import { type HostsCluster, readBundle } from "../cluster";
 import type { PreviousCertificate } from "../ports";
@@ -42,7 +42,8 @@ type Parsed = PreviousCertificate & { leaf: X509Certificate };
 function withLeaf(file: PreviousCertificate): Parsed[] {
   try {
     const [leaf] = certificatesOf(file.certificate);
-    return leaf && !leaf.ca ? [{ ...file, leaf }] : [];
+    const isCa = leaf && (leaf.ca || (isVersion1(leaf) && leaf.checkIssued(leaf)));
+    return leaf && !isCa ? [{ ...file, leaf }] : [];
   } catch {
     return [];
   }

@@ -41,6 +41,7 @@ function displayWords(step: PlanStep): string {
     case "further":
       return "apply the other changes";
     case "install-certificate":
+      if (step.adopts) return "install the new certificates";
       return step.folder === undefined
         ? "install the new certificates; members restart only if their CA or their settings change"
         : recordedWords(step);

@@ -19,6 +19,8 @@ export interface RunningEtcd {
   /** When the process started, on the same clock. */
   startedAt: number;
   cpus: string;
+  /** Its hard limit of open files, to which Go raises the soft limit. */
+  openFiles: number;
   /** The flags in effect by name, including those set through its environment or config file. Paths are absolute. */
   flags: Record<string, string>;
   /** Its other environment variables. */

@@ -153,8 +153,8 @@ type HostStep =
   | { kind: "install"; member: string; hasData: boolean }
   | { kind: "put-back"; member: string }
   | { kind: "uninstall"; member: string; address: string }
-  /** Without `folder`, installs the certificates that the update creates. */
-  | { kind: "install-certificate"; folder?: string }
+  /** Without `folder`, installs the certificates that the update creates. `adopts`: all members restart. */
+  | { kind: "install-certificate"; folder?: string; adopts?: boolean }
   | { kind: "restore-files"; host: string; path: string }
   | { kind: "set-timer" | "remove-timer"; hosts: string[] }
   | { kind: "discard" | "close-bootstrap" | "further" };

@@ -181,6 +181,14 @@ describe("with the key of an existing CA", () => {
     expect(() => etcd.client("order").files()).toThrow("or use one of its names: orders");
   });
 
+  test("a CA of X.509 version 1 signs, too", async () => {
+    const old = Authority.root("old", { version1: true });
+    const etcd = new EtcdHosts("old", { ...args, ca: old.certificate, caKey: keyOf(old) });
+    await resolved(etcd.endpoints);
+    const signed = registered.filter(({ type }) => /SignedCert/.test(type));
+    expect(signed.map(({ inputs }) => inputs.caCertPem)).toEqual(Array(3).fill(old.certificate));
+  });
+
   test.each([
     [{ caKey: key }, /caKey: holds a key that does not belong to its certificate/],
     [{ ca: server.certificate, caKey: key }, /caKey: belongs to CN=server, which is not a CA/],

@@ -62,9 +62,11 @@ export function runningScript(service: string, asksProgram = false): string {
       'echo $(($(cut -d. -f1 /proc/uptime) - $(sed "s/.*) //" "/proc/$pid/stat" 2>/dev/null | cut -d" " -f20 | grep . || echo 0) / $(getconf CLK_TCK || echo 100)))',
     ),
     ...section("cpus", "nproc"),
+    ...section("files", 'sed -n "s/^Max open files  *[^ ]*  *\\([0-9]*\\).*/\\1/p" "/proc/$pid/limits"'),
     ...section("path", 'echo "$path"'),
     ...section("unit", 'grep "" "$path"'),
-    `for each in $(ask DropInPaths); do echo "${SECTION}${DROP_IN}$each"; grep -s "" "$each" || true; done`,
+    // The reload during an adoption also brings in the drop-ins that systemd has not read yet.
+    `for each in $(ask DropInPaths) $(ls /etc/systemd/system/${unit}.d/*.conf 2>/dev/null); do echo "${SECTION}${DROP_IN}$each"; grep -s "" "$each" || true; done`,
   ]);
 }
 
@@ -120,6 +122,7 @@ export function readRunning(output: string): RunningEtcd | undefined {
     now,
     startedAt: now - Number(line("age")) * 1000,
     cpus: line("cpus"),
+    openFiles: Number(line("files")),
     unitPath: line("path"),
     unit: sections.unit ?? "",
     dropIns: Object.fromEntries(dropIns.map(([name, text]) => [name.slice(DROP_IN.length), text])),

@@ -20,12 +20,19 @@ const TUNING = {
   "auto-compaction-retention": "8h",
 };
 
+const DIRECTIVES = [
+  { name: "WatchdogSec", value: "1h" },
+  { name: "RuntimeMaxSec", value: "1d" },
+  { name: "RestartPreventExitStatus", value: "1" },
+  { name: "OfNewerSystemd", value: "yes" },
+];
+
 interface Obstacle {
   needs?: ("TLS" | "three members")[];
   add(installation: Installation, odd: Host, dice: Dice): unknown;
 }
 
-/** What pasted blocks may not be able to keep. Even seeds get one of them in turn, so seeds 1 to 30 have them all. */
+/** What pasted blocks may not be able to keep. Even seeds get one of them in turn, so seeds 1 to 40 have them all. */
 const OBSTACLES: Obstacle[] = [
   {
     needs: ["TLS"],
@@ -64,6 +71,33 @@ const OBSTACLES: Obstacle[] = [
   },
   { needs: ["three members"], add: (_, odd) => Object.assign(odd, { dataDir: "/var/lib/etcd-new" }) },
   { add: ({ extras }) => extras.push("ExecStartPre") },
+  {
+    add: (made, _, dice) => Object.assign(made, { strange: { in: "the unit", ...dice.pick("directive", DIRECTIVES) } }),
+  },
+  {
+    add: (made, _, dice) =>
+      Object.assign(made, { strange: { in: "a drop-in", ...dice.pick("directive", DIRECTIVES) } }),
+  },
+  {
+    add: (made) =>
+      Object.assign(made, {
+        style: "environment file",
+        strange: { in: "a drop-in", name: "ExecStartPost", value: "/bin/sh -c 'printenv ETCD_NAME'" },
+      }),
+  },
+  {
+    add: (made, _, dice) =>
+      Object.assign(made, {
+        style: "config file",
+        strange: { in: "the config file", name: `discovery-${dice.word("key")}`, value: "1" },
+      }),
+  },
+  {
+    add(made) {
+      Object.assign(made, { release: "3.5", style: "config file", ignoresRetention: true });
+      for (const { tuning } of made.hosts) delete tuning["auto-compaction-retention"];
+    },
+  },
 ];
 
 export function generate(seed: number): Installation {
@@ -92,6 +126,7 @@ export function generate(seed: number): Installation {
     // In turn, so that each style comes with and without an obstacle.
     style: STYLES[(seed >> 1) % STYLES.length]!,
     extras: some(0.3, ["sandbox", "Restart=always"]),
+    openFiles: dice.pick("open files", [undefined, "40000", "1024:100000"]),
     secret: dice.chance("has a secret", 0.1) ? { name: "BACKUP_TOKEN", value: dice.word("token") } : undefined,
     tls,
   };

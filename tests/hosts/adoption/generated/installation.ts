@@ -36,6 +36,11 @@ export interface Installation {
   links: ("data" | "binary" | "certificates")[];
   style: "flags" | "environment file" | "config file" | "wrapper script" | "drop-in" | "packaged unit";
   extras: ("sandbox" | "Restart=always" | "ExecStartPre")[];
+  /** A setting that no block can keep, so the preview must refuse it by name. */
+  strange?: { in: "the unit" | "a drop-in" | "the config file"; name: string; value: string };
+  /** Whether its config file has a retention without a mode, which etcd 3.5 ignores. */
+  ignoresRetention?: boolean;
+  openFiles?: string;
   secret?: { name: string; value: string };
   tls?: Tls;
 }
@@ -49,7 +54,7 @@ export function tuningFlags(tuning: Host["tuning"]): string[] {
 
 export function titleOf(installation: Installation): string {
   const { seed, release, hosts, names, peers, clients, usesDns, loopback, metrics } = installation;
-  const { logFile, links, style, extras, secret, tls } = installation;
+  const { logFile, links, style, extras, secret, tls, strange, ignoresRetention, openFiles } = installation;
   const each = (text: (host: Host) => string) => [...new Set(hosts.map(text))].filter(Boolean).join(" or ");
   const parts = [
     `${hosts.length} of etcd ${release} named "${names}"`,
@@ -66,6 +71,9 @@ export function titleOf(installation: Installation): string {
     style,
     each(({ tuning }) => tuningFlags(tuning).join(" ")),
     ...extras,
+    strange && `${strange.name} in ${strange.in}`,
+    ignoresRetention && "a retention without a mode",
+    openFiles && `LimitNOFILE=${openFiles}`,
     secret && `secret ${secret.name}${secret.value.includes("\n") ? " with several lines" : ""}`,
     tls ? `${tls.cas}${tls.coversPeers ? "" : " for clients only"}` : "no TLS",
     hosts.some((host) => host.trustsPartner) && each((host) => (host.trustsPartner ? "a second CA" : "no second CA")),

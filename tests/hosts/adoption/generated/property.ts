@@ -24,6 +24,10 @@ export async function checkAdoption(installation: Installation, setsUpOnly: bool
     const { blocks, refusal } = await attemptAdoption(cluster, operator);
     const after = await stateOf(cluster);
     const faults = differences(before.kept, after.kept);
+    const { strange } = installation;
+    if (strange && !refusal?.some((error) => error.includes(strange.name))) faults.push(`${strange.name} is not named`);
+    if (after.fileLimits.some((limit, index) => limit < before.fileLimits[index]!))
+      faults.push(`the limits of open files fall from ${before.fileLimits} to ${after.fileLimits}`);
     if (refusal) {
       faults.push(...differences(before.access, after.access), ...differences({ hosts: before.hosts }, after));
       if (!refusal.some((error) => REMEDY.test(error))) faults.push("no remedy is named");

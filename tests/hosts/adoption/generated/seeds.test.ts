@@ -8,7 +8,7 @@ import { checkAdoption } from "./property";
 
 /*
  * Whatever somebody has installed, adoption either keeps it or refuses it and changes nothing.
- * PULUMI_ETCD_SEEDS=1-30,45 chooses other installations. With PULUMI_ETCD_SET_UP_ONLY=1, they are only started.
+ * PULUMI_ETCD_SEEDS=1-40,45 chooses other installations. With PULUMI_ETCD_SET_UP_ONLY=1, they are only started.
  */
 
 /** One member without TLS, three with a CA whose key is lost, and three that are refused for their metrics URL. */
@@ -19,7 +19,7 @@ function seedsIn(list: string): number[] {
   return list.split(",").flatMap((range) => {
     const [, first, last = first] = /^(\d+)(?:-(\d+))?$/.exec(range) ?? [];
     const length = Number(last) - Number(first) + 1;
-    if (!(length > 0)) throw new Error(`PULUMI_ETCD_SEEDS must be like 1-30,45, but has "${range}"`);
+    if (!(length > 0)) throw new Error(`PULUMI_ETCD_SEEDS must be like 1-40,45, but has "${range}"`);
     return Array.from({ length }, (_, index) => Number(first) + index);
   });
 }

@@ -19,7 +19,13 @@ export function logPathOf({ logFile }: Installation): string | undefined {
 
 /** The unit and the files with etcd's settings, by path. */
 export function serviceFiles(installation: Installation, host: Host, settings: Settings): Record<string, string> {
-  const { style, secret, logFile } = installation;
+  const { strange } = installation;
+  const lines = strange?.in === "a drop-in" && ["[Service]", `${strange.name}=${strange.value}`];
+  return { ...startingFiles(installation, host, settings), ...(lines && { [`${UNIT}.d/site.conf`]: text(lines) }) };
+}
+
+function startingFiles(installation: Installation, host: Host, settings: Settings): Record<string, string> {
+  const { style, secret, logFile, strange, ignoresRetention } = installation;
   const etcd = `${host.programs}/etcd`;
   const peer = Object.entries(settings.peer ?? {}).map(([flag, value]) => [`peer-${flag}`, value]);
   const all = [...Object.entries({ ...settings.flags, ...settings.client }), ...peer];
@@ -46,6 +52,8 @@ export function serviceFiles(installation: Installation, host: Host, settings: S
       return {
         "/etc/etcd/etcd.yaml": stringify({
           ...settings.flags,
+          ...(ignoresRetention ? { "auto-compaction-retention": "8" } : { "auto-compaction-mode": "periodic" }),
+          ...(strange?.in === "the config file" && { [strange.name]: strange.value }),
           "log-outputs": logFile && [logFile],
           "client-transport-security": settings.client,
           "peer-transport-security": settings.peer,
@@ -77,6 +85,7 @@ export function serviceFiles(installation: Installation, host: Host, settings: S
 }
 
 function ownSettings(installation: Installation, { user, dataDir }: Host): string[] {
+  const { strange, openFiles } = installation;
   const log = logPathOf(installation);
   const writable = [dataDir, ...(log ? [dirname(log)] : [])];
   const extras = {
@@ -94,6 +103,8 @@ function ownSettings(installation: Installation, { user, dataDir }: Host): strin
     ...(user.group === user.name ? [] : [`Group=${user.group}`]),
     ...(log === installation.logFile ? [] : [`WorkingDirectory=${WORKING_DIRECTORY}`]),
     ...installation.extras.flatMap((extra) => extras[extra]),
+    ...(strange?.in === "the unit" ? [`${strange.name}=${strange.value}`] : []),
+    ...(openFiles ? [`LimitNOFILE=${openFiles}`] : []),
   ];
 }
 

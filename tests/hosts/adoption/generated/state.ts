@@ -21,8 +21,13 @@ export async function stateOf(cluster: Cluster) {
       identity: await cluster.identity(files),
       "failures of the follower": await follow(cluster),
       owners: onHosts((machine, index) => lines(machine, `stat -L -c "%n %a %U:%G" ${cluster.kept[index]!.join(" ")}`)),
+      compaction: onHosts((machine) => [String(compacts(machine, logPathOf(installation)))]),
       "log file": onHosts((machine) => openFiles(machine).filter((path) => path === logPathOf(installation))),
     },
+    /** An adoption may raise these. */
+    fileLimits: machines.map((machine) =>
+      Number(machine.inside("grep '^Max open files' /proc/$(pgrep -ox etcd)/limits").split(/ +/)[4]),
+    ),
     access: await accessOf(cluster),
     /** A refusal keeps these as well. */
     hosts: onHosts((machine) => [...service(machine), ...disk(machine)]),
@@ -42,6 +47,13 @@ export function lostFlags({ machines, installation }: Cluster): string[] {
     const wanted = tuningFlags(installation.hosts[index]!.tuning);
     return wanted.filter((flag) => !flags.includes(flag)).map((flag) => `${machine.name}: ${flag}`);
   });
+}
+
+/** etcd logs the retention that it has arrived at. */
+function compacts(machine: Machine, log = ""): boolean {
+  const journal = "journalctl --output=cat _PID=$(pgrep -ox etcd)";
+  const text = machine.inside(`${log ? `cat ${log}` : journal} | grep auto-compaction-retention | tail -n 1`);
+  return /"auto-compaction-retention":"(.+?)"/.exec(text)![1] !== "0s";
 }
 
 function openFiles(machine: Machine): string[] {

@@ -53,6 +53,7 @@ export function installed(ordinal: number, scheme: string, setup: Setup = {}) {
     group: user,
     now: Date.now() + 60_000,
     cpus: "4",
+    openFiles: 65536,
     unit,
     dropIns,
     unitPath: "/etcd.service",

@@ -36,7 +36,13 @@ test("the flags of the command line and of the environment are read, and the com
     "log-outputs": "stderr,/etcd.log",
     debug: "true",
   });
-  expect(found.variables).toEqual({ PATH: "/usr/bin", LANG: "C.UTF-8", GOGC: "50", NOTE: "one\ntwo=2" });
+  expect(found.variables).toEqual({
+    PATH: "/usr/bin",
+    LANG: "C.UTF-8",
+    GOGC: "50",
+    NOTE: "one\ntwo=2",
+    ETCD_ROOT_PASSWORD: "x",
+  });
 });
 
 test("a member of this program, and a service that is no etcd, are not found", () => {
@@ -104,9 +110,9 @@ describe("the settings of a unit, and of a drop-in that starts etcd", () => {
   test("or must be accepted by name, and no value is printed", () => {
     const first = preview([etcd]).pasted();
     const acceptChanges = first.texts.map((text) => /add "(.*)" to acceptChanges/.exec(text)![1]);
-    expect(acceptChanges).toEqual(["newer-flag", "HTTPS_PROXY", "KEY", "ExecStartPre"]);
+    expect(acceptChanges).toEqual(["newer-flag", "HTTPS_PROXY", "ETCD_ROOT_PASSWORD", "KEY", "ExecStartPre"]);
     const { problems, accepted, spec } = first.pasted({ acceptChanges });
-    expect([problems.length, accepted.length]).toEqual([0, 4]);
+    expect([problems.length, accepted.length]).toEqual([0, 5]);
     const notes = adoptionNotes(spec, [{ isOwn: false, etcd }]);
     expect(JSON.stringify([first.problems, accepted, notes])).not.toContain("hunter2");
   });

@@ -2,6 +2,7 @@ import "../../../simulation/world/hosts/commands";
 import { parseHosts } from "../../../../config";
 import { Cluster } from "../../../../engine/cluster";
 import { checkHosts } from "../../../../engine/hosts";
+import { stepLines } from "../../../../engine/plan/display";
 import { Failure } from "../../../../engine/ports";
 import { previewHosts } from "../../../../engine/update";
 import { FOREIGN_TEMPLATE } from "../../../../manifests";
@@ -91,4 +92,27 @@ test("the preview refuses a learner, and passes once its command has promoted it
     await cluster.askAny(voters, (address) => ports.etcd.promote(address, id, 1000));
   });
   expect((await preview()).notes[0]).toContain("adopts db-0, db-1, db-2");
+});
+
+test("a preview that does not know the certificates yet says only that every member restarts", async () => {
+  const scenario = new HostsScenario(3, [20]);
+  await scenario.until({});
+  const { notes, steps } = await scenario.faults.run(spec, undefined, (ports) => {
+    const found = hosts.map(({ name }, ordinal) => ({
+      isOwn: false,
+      etcd: installed(ordinal, "http", { flags: { name } }),
+    }));
+    const survey = async () => (await ports.hosts.survey()).map((host) => ({ ...host, isForeign: true }));
+    const foreign = { hosts: overriding(ports.hosts, { adoption: async () => found, survey }) };
+    return previewHosts(
+      { ...ports, ...foreign },
+      { spec, leaves: {}, owner: "organization/etcd/test" },
+      undefined,
+      true,
+    );
+  });
+  expect(stepLines(steps)).toContain("install the new certificates");
+  expect([...stepLines(steps), ...notes].filter((line) => /restart/.test(line))).toEqual([
+    "adoption restarts every member, one at a time",
+  ]);
 });

@@ -17,7 +17,7 @@ export function nearOutages(spec: EtcdSpec, terms: LeafTerm[], now: number): str
       ? [
           stuckApplication(term, now) ??
             forgottenApplication(spec, term, now) ??
-            unseenApplication(spec, term, now) ??
+            unseenApplication(term, now) ??
             lateRenewal(term, terms, now),
         ]
       : [endingCa(spec, term, now) ?? endingLeaf(spec, term, now), rekeyedCa(term)],
@@ -37,16 +37,18 @@ function forgottenApplication(spec: EtcdSpec, { alias, ends, loaded }: LeafTerm,
   const fix = isRestartable
     ? `Add "${by}" to \`restart\` of this entry, or run \`kubectl -n ${spec.namespace} rollout restart ${by}\``
     : "Replace its pods";
-  return `${keyName(leafPath(alias))}: the certificate that ${by} has loaded ${mayExpire(ends, now)}, and no update restarts it. ${fix}. ${IF_IT_RELOADS}`;
+  return `${keyName(leafPath(alias))}: the certificate that ${by} has loaded ${mayExpire(ends, now)}, and no update restarts it. ${fix}. ${ifItReloads()}`;
 }
 
-function unseenApplication(spec: EtcdSpec, { alias, loaded }: LeafTerm, now: number): string | undefined {
+function unseenApplication({ alias, loaded }: LeafTerm, now: number): string | undefined {
   const { by, former } = loaded ?? {};
   if (!former || former.ends - now >= WARN_MS) return undefined;
-  return `${keyName(leafPath(alias))}: the previous certificate of ${by} ${mayExpire(former.ends, now)}, and no update can see whether it still uses that one. Restart it with the renewed files, and then confirm that: run ${former.confirm}${spec.hosts ? "" : `. ${IF_IT_RELOADS}`}`;
+  return `${keyName(leafPath(alias))}: the previous certificate of ${by} ${mayExpire(former.ends, now)}, and no update can see whether it still uses that one. Restart it with the renewed files, and then confirm that: run ${former.confirm}. ${ifItReloads(former.declare)}`;
 }
 
-const IF_IT_RELOADS = "If it loads renewed files by itself, set `reloads: true` instead";
+function ifItReloads(fix = "set `reloads: true`"): string {
+  return `If it always loads renewed files without you, ${fix} instead`;
+}
 
 /**
  * A daily job can miss the time between a renewal and the expiry, and a person needs another day to act on its failure.

@@ -67,7 +67,8 @@ interface Loaded {
   isOutdated?: boolean;
   isRestartable?: boolean;
   isElsewhere?: true;
-  former?: { ends: number; confirm: string };
+  /** `declare`: what to do where the config has no `reloads`. */
+  former?: { ends: number; confirm: string; declare?: string };
 }
 
 /** The event that ends the trust between running members if no update runs. */

@@ -33,9 +33,11 @@ export async function applicationLifetimes(
   const isNear = replaced.some(({ ends }) => ends - ports.clock.now() < WARN_MS);
   const marks = isNear ? await ports.hosts.restartMarks() : [];
   return replaced.flatMap(({ alias, leaf, serial, ends }): LeafTerm[] => {
-    const mark = `${layoutOf(spec.hosts!).restarted}${alias}-${serial}`;
-    if (marks.includes(mark)) return [];
-    const former = { ends, confirm: `\`sudo touch ${quote(mark)}\` on one of the hosts` };
+    const always = `${layoutOf(spec.hosts!).restarted}${alias}`;
+    const once = `${always}.${serial}`;
+    if (marks.includes(once) || marks.includes(always)) return [];
+    const confirm = `\`sudo touch ${quote(once)}\` on one of the hosts`;
+    const former = { ends, confirm, declare: `run \`sudo touch ${quote(always)}\`` };
     const by = `the application ${applicationOf(alias)}`;
     return [{ alias, ends: endOf(leaf), loaded: { by, from: undefined, isElsewhere: true, former } }];
   });

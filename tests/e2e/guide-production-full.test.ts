@@ -90,6 +90,10 @@ function describeGuide(): void {
     await expect(etcdctl(asOrders, "https", "get", "billing/")).rejects.toThrow("permission denied");
   });
 
+  step("etcdctl signs in as root", async () => {
+    expect(await project.shell(block("## Run etcdctl"))).toMatch(/^orders\nroot$/m);
+  });
+
   step(
     "the first snapshot prints its name",
     async () => expect(await project.shell(block("## Backups"))).toMatch(/etcd-\S+\.db/),

@@ -20,14 +20,17 @@ const SINGLE = /^(Restart|RestartSec|DynamicUser|WatchdogSec|RemainAfterExit|Use
 
 const RELOAD = "run `systemctl daemon-reload`";
 
+/** The later lines that cancel a setting. */
+function overriders(setting: Setting, later: Setting[]): Setting[] {
+  const same = later.filter(({ section, name }) => section === setting.section && name === setting.name);
+  return isDependency(setting) ? [] : same.filter(({ value }) => value === "" || SINGLE.test(setting.name));
+}
+
+/** The settings that apply now, and those that will once other drop-ins are set aside. */
 function inEffect(etcd: RunningEtcd): Setting[] {
   const all = settingsOf(etcd);
   const isOverridden = (setting: Setting, index: number): boolean =>
-    !isDependency(setting) &&
-    all
-      .slice(index + 1)
-      .filter(({ section, name }) => section === setting.section && name === setting.name)
-      .some(({ value }) => value === "" || SINGLE.test(setting.name));
+    overriders(setting, all.slice(index + 1)).some(({ stays }) => stays || !setting.stays);
   // An empty set of capabilities is the strictest one.
   const isReset = ({ name, value }: Setting): boolean => value === "" && name !== "CapabilityBoundingSet";
   return all.filter((setting, index) => !isReset(setting) && !isOverridden(setting, index));
@@ -80,7 +83,7 @@ export function* unitSettings(member: Candidate): Iterable<Difference> {
   const all = [
     ...settingsOf(member.etcd).flatMap(environmentDifference),
     ...inEffect(member.etcd).flatMap((setting) => {
-      const found = differenceOf(setting, member) ?? reordered(setting, member);
+      const found = differenceOf(setting, member) ?? revived(setting, member) ?? reordered(setting, member);
       return found ? [{ name: setting.name, path: "adopt", ...found }] : [];
     }),
   ];
@@ -176,6 +179,18 @@ function environmentDifference({ name, value, path, stays }: Setting): Differenc
       mustStay: true,
     },
   ];
+}
+
+function revived(setting: Setting, { etcd }: Candidate): Finding | undefined {
+  const { name, value, path, stays } = setting;
+  const later = settingsOf(etcd).filter((each) => each.path !== etcd.unitPath && byFileName(path, each.path) < 0);
+  const other = overriders(setting, later).at(-1);
+  // The limit of open files is compared with the process's.
+  if (!stays || !other || other.value === value || name === "LimitNOFILE") return undefined;
+  return {
+    what: `has ${name}= in ${path}, which would apply again, because ${other.path} is set aside`,
+    byHand: `Remove it, and ${RELOAD}`,
+  };
 }
 
 /** A setting that moves takes another place among the drop-ins that stay, and the last one wins. */

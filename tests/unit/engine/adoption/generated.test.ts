@@ -36,7 +36,7 @@ test("the directives of a unit and of its drop-ins", async () => {
   );
   const name = fc.oneof({ weight: 8, arbitrary: fc.constantFrom(...known) }, fc.constantFrom(...risky), unknown);
   const lines = fc.array(
-    fc.tuple(name, fc.constantFrom("7", "8", "9")).map((line) => line.join("=")),
+    fc.tuple(name, fc.constantFrom("5", "7", "")).map((line) => line.join("=")),
     { maxLength: 2 },
   );
   const text = (each: string[]) => ["[Service]", ...each, ""].join("\n");
@@ -47,18 +47,19 @@ test("the directives of a unit and of its drop-ins", async () => {
   let adopted = 0;
   const property = fc.property(lines.map(text), fc.dictionary(path, dropIn), (unit, dropIns) => {
     const etcd = installed(0, "http", { unit, dropIns });
-    const { texts, spec } = preview([etcd]).pasted();
+    const { texts, spec } = preview([etcd]);
     const staying = Object.entries(dropIns).filter(([, each]) => !each.includes("ExecStart="));
-    const after = lastValues(
-      renderUnit(spec, 0, { stage: finalStage(spec), trustRevision: undefined, annotations: {} }),
-      {
-        ...Object.fromEntries(staying),
-        [`${DROP_INS}/10-pulumi-etcd-adopted.conf`]: adoptedDropIn(etcd, "etcd") ?? "",
-      },
-    );
+    const own = renderUnit(spec, 0, { stage: finalStage(spec), trustRevision: undefined, annotations: {} });
+    const after = lastValues(own, {
+      ...Object.fromEntries(staying),
+      [`${DROP_INS}/10-pulumi-etcd-adopted.conf`]: adoptedDropIn(etcd, "etcd") ?? "",
+    });
     const { ExecStart: _, ...before } = lastValues(unit, dropIns);
-    const unnamed = Object.keys(before).filter((each) => !named(texts, each));
-    expect(unnamed.filter((each) => !known.includes(each) || after[each] !== before[each])).toEqual([]);
+    const isKept = (each: string) =>
+      before[each] === ""
+        ? [undefined, "", lastValues(own, {})[each]].includes(after[each])
+        : known.includes(each) && after[each] === before[each];
+    expect(Object.keys(before).filter((each) => !named(texts, each) && !isKept(each))).toEqual([]);
     if (texts.length === 0) adopted += 1;
   });
   await fc.assert(property, RUNS);

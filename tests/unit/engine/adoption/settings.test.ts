@@ -80,6 +80,15 @@ describe("a unit", () => {
     expect(refusals(withUnit(["Nice=1"], { "20-late.conf": ["Nice=2"] }))).toEqual([]);
   });
 
+  test.each([
+    ["WatchdogSec=30", "WatchdogSec=0"],
+    ["ExecStartPre=/bin/false", "ExecStartPre="],
+    ["Restart=no", "Restart=on-failure"],
+  ])("is refused if %s would apply again, because the drop-in with %s is set aside", (line, override) => {
+    const etcd = withUnit([], { "20-site.conf": [line], "override.conf": ["ExecStart=/etcd", override] });
+    expect(refusals(etcd)).toEqual([expect.stringContaining(`has ${line.split("=")[0]}= in ${DROP_INS}/20-site.conf`)]);
+  });
+
   test("is refused if systemd would give the files of a directory to another group", () => {
     expect(refusals(withUnit(["StateDirectory=etcd"]))).toEqual([]);
     expect(namesIn(refusals(withUnit(["StateDirectory=etcd"], {}, { found: { group: "db" } })))).toEqual([

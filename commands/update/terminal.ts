@@ -28,6 +28,10 @@ export class Terminal implements ReportPort, access.PlanReport {
     this.last = line;
   }
 
+  inform(line: string): void {
+    this.plan([line]);
+  }
+
   warn(line: string): void {
     if (!this.warned.has(line)) this.streams.error(`${wrap(`warning: ${line}`)}\n`);
     this.warned.add(line);

@@ -6,7 +6,7 @@ import type { ChildContext } from "../resources/dynamic";
 import { IssuerUse } from "../resources/guards";
 import { type Dependency, kubernetesResource } from "../resources/kubernetes-resource";
 import { ResourceGroup } from "../resources/resource-group";
-import { IssuerSecret, type IssuerSecretArgs } from "../resources/secrets";
+import { IssuedCa, IssuerSecret, type IssuerSecretArgs } from "../resources/secrets";
 import { keepProtectedGenerations } from "../upgrade/protect";
 import { findPredecessor } from "./predecessor";
 import type { KeepIssuer } from "./shared";
@@ -53,6 +53,9 @@ export function declareIssuer(
     if (isRoot && hasRoot) continue;
     const opts = { parent, existing: key.existing, dependsOn: [...declared] };
     declared.push(kubernetesResource(isRoot ? `${name}-root` : title, object, opts));
+    if (object.kind !== "Certificate") continue;
+    const ca = { namespace, secretName: secret.secretName };
+    declared.push(new IssuedCa(title, ca, { parent, connection, dependsOn: [...declared] }));
   }
   if (facts.stack === undefined) return declared;
   const use = { kind: withPlaceholders.kind, namespace, secretName: secret.secretName };

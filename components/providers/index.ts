@@ -15,6 +15,7 @@ export const {
   clientFiles,
   copiedSecret,
   identity,
+  issuedCa,
   issuerSecret,
   issuerUse,
   leafSecret,

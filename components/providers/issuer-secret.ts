@@ -89,7 +89,9 @@ async function findReplacedCa(
   if (!issuer || (namespace === news.namespace && secretName === news.secretName)) return undefined;
   if (!(await kube.get("cert-manager.io/v1", "Certificate", namespace, secretName!))) return undefined;
   if (secretName === news.secretName) throw new Refusal([withoutCode(movedCaProblem(issuer, news.namespace))]);
-  report.warn(`the new name replaces the CA ${namespace}/${secretName}, whose key is deleted at the end of the update`);
+  report.plan([
+    `the new name replaces the CA ${namespace}/${secretName}, whose key is deleted at the end of the update`,
+  ]);
   return `the CA ${namespace}/${secretName}`;
 }
 
@@ -109,4 +111,18 @@ export const issuerUse: Methods<CommonInputs & engine.NamedIssuer, ProviderPorts
   check: async () => ({}),
   diff: () => false,
   delete: engine.assertUnused,
+};
+
+/**
+ * Stands between the CA's Certificate and its issuer. cert-manager records a warning for an issuer whose Secret does not
+ * exist yet, and the Kubernetes provider would print it.
+ */
+export const issuedCa: Methods<CommonInputs & Omit<engine.NamedIssuer, "kind">, ProviderPorts> = {
+  id: ({ namespace, secretName }) => `${namespace}/${secretName}`,
+  check: async () => ({}),
+  diff: (olds, news) => olds.namespace !== news.namespace || olds.secretName !== news.secretName,
+  async apply(ports, _olds, news) {
+    await engine.awaitCa(ports, news);
+    return {};
+  },
 };

@@ -6,7 +6,7 @@ import { clientFiles } from "./client-files";
 import { copiedSecret } from "./copied-secret";
 import { certificateSecret } from "./held-secret";
 import { identity } from "./identity";
-import { issuerSecret, issuerUse } from "./issuer-secret";
+import { issuedCa, issuerSecret, issuerUse } from "./issuer-secret";
 import { leafSecret } from "./leaf-secret";
 import { membership } from "./membership";
 import { migration } from "./migration";
@@ -37,6 +37,7 @@ export function kubernetesProviders(
     trustBundle: provider(open, forReaders(withClusterChecks(trustBundle)), command),
     certificateSecret: provider(open, forReaders(certificateSecret), command),
     issuerSecret: provider(open, forReaders(issuerSecret), command),
+    issuedCa: provider(open, issuedCa, command),
     issuerUse: provider(open, issuerUse, command),
     leafSecret: provider(open, forReaders(leafSecret), command),
     copiedSecret: provider(open, forReaders(copiedSecret), command),

@@ -75,7 +75,7 @@ export async function portsFor(resource: Resource, session: Session): Promise<Pr
 
 async function open(connection: Connection | undefined, report: EngineReport): Promise<KubeConnection> {
   const server = kubeConfigOf(connection);
-  server.login.prompt = (line) => report.warn(line);
+  server.login.prompt = (line) => report.prompt(line);
   const kube = new KubeAdapter(server);
   const etcd = new EtcdAdapter(new PodForward(server));
   const clock = new SystemClock(() => server.time);

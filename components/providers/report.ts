@@ -35,19 +35,37 @@ export class EngineReport implements ReportPort {
    * comes too late. For such advice, pass `afterwards`, which the summary shows instead.
    */
   warn(line: string, afterwards?: string): void {
+    if (this.update?.hasWarned(line)) return;
     const ephemeral = afterwards !== undefined && this.update !== undefined;
     if (ephemeral) this.update!.clients.add(afterwards);
-    this.log(ephemeral ? line : wrapWarning(line), { severity: "warning", ephemeral });
+    if (ephemeral) this.log(line, { severity: "warning", ephemeral });
+    else this.keepWarning(wrapWarning(line));
   }
 
   warnWithCode(line: string, code: string[]): void {
-    this.log([wrapWarning(line), ...code.map((each) => `  ${each}`)].join("\n"), { severity: "warning" });
+    this.keepWarning([wrapWarning(line), ...code.map((each) => `  ${each}`)].join("\n"));
+  }
+
+  /** Stays in the resource's row while the command waits for the user. */
+  prompt(line: string): void {
+    this.log(wrapWarning(line), { severity: "warning" });
+  }
+
+  inform(line: string): void {
+    if (this.update) this.update.inform(line);
+    else this.plan([line]);
   }
 
   /** Shows a line only in the status row, until the next line replaces it. */
   progress(line: string): void {
     if (this.update) this.update.progress(line);
     else this.log(line, { ephemeral: true });
+  }
+
+  /** Without a terminal, Pulumi prints a row's last message again whenever the row changes. An empty one ends that. */
+  private keepWarning(message: string): void {
+    this.log(message, { severity: "warning" });
+    this.log("", { ephemeral: true });
   }
 
   private log(message: string, { ephemeral = false, severity = "info" }: Partial<LogLine> = {}): string {

@@ -133,6 +133,7 @@ async function checkPlan(
     isPreview: news.dryRun,
     isReadOnly,
     sketch: news.sketch,
+    lastCas: olds.settled,
     learner: session.previousLearner,
     leaves: [olds.leaves, news.leaves],
   });

@@ -38,6 +38,7 @@ export class UpdateLog {
   private planned: PlanStep[] = [];
   /** Which clients lose access when the members switch scheme. Cleared once the summary has announced it. */
   private cutOff: string | undefined;
+  private readonly warnings = new Set<string>();
   private status = new Status();
   /** Finished steps that will be merged into one line, and their total time in milliseconds. */
   private open = { reports: [] as StepReport[], ms: 0 };
@@ -98,6 +99,19 @@ export class UpdateLog {
   done(line: string): void {
     this.close();
     this.list(line, this.lap());
+  }
+
+  /** Adds a fact to the summary, after the steps so far. */
+  inform(line: string): void {
+    this.close();
+    this.keep([line]);
+  }
+
+  /** Whether a resource of this cluster has had this warning already. Several of them check the same things. */
+  hasWarned(line: string): boolean {
+    const isKnown = this.warnings.has(line);
+    this.warnings.add(line);
+    return isKnown;
   }
 
   progress(activity: string): void {

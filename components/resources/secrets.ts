@@ -43,6 +43,13 @@ export class IssuerSecret extends FirstResource {
   }
 }
 
+/** Exists once cert-manager has written that Secret. */
+export class IssuedCa extends EtcdDynamicResource {
+  constructor(name: string, args: Omit<CertificateSecretArgs, "certificateName">, opts: DynamicOptions) {
+    super("issuedCa", "IssuedCa", name, { ...args }, opts);
+  }
+}
+
 export interface LeafSecretArgs extends CertificateSecretArgs {
   /** Name of the etcd cluster. */
   cluster: pulumi.Input<string>;

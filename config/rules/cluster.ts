@@ -11,7 +11,7 @@ import { backupProblems } from "./backup";
 import { dnsNameWarnings } from "./dns-names";
 import { flagProblems } from "./etcd-flags";
 import { insecureServiceProblems, serviceProblems } from "./exposure";
-import { goVariableProblems, goVariableWarnings } from "./go-variables";
+import { goVariableProblems } from "./go-variables";
 import { migrationProblems } from "./migration";
 import { monitoringProblems } from "./monitoring";
 import { livenessProblems, podProblems } from "./pod";
@@ -129,7 +129,6 @@ export function* warnings(spec: EtcdSpec): Iterable<ConfigProblem> {
   yield* settingsWarnings(spec);
   yield* riskyFlagWarnings(spec);
   yield* sizeWarnings(spec);
-  yield* goVariableWarnings(spec);
   yield* admissionWarnings(spec);
   // On hosts, the spec has directories instead of certificates.
   if (!spec.hosts) yield* dnsNameWarnings(tls);
@@ -137,7 +136,7 @@ export function* warnings(spec: EtcdSpec): Iterable<ConfigProblem> {
     const rule = "plaintext clients on port 2379 are not encrypted and need no certificate";
     yield problem("tls.client.alsoPlaintext", true, rule, "Remove it as soon as every client uses TLS");
   }
-  if (tls?.client.auth === "none") {
+  if (tls?.client.auth === "none" && !spec.auth?.enabled) {
     const rule = "anyone who can reach port 2379 has access, unless etcd's own authentication is enabled";
     yield problem("tls.client.auth", "none", rule, "Set it to required, or enable etcd's authentication");
   }

@@ -15,15 +15,6 @@ export function* goVariableProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   }
 }
 
-/** etcd needs SHA-1 only for the ID of a new member, so a cluster that has formed keeps running. */
-export function* goVariableWarnings({ extraEnv }: EtcdSpec): Iterable<ConfigProblem> {
-  for (const [index, { name, value }] of extraEnv.entries()) {
-    if (name !== "GODEBUG" || !value.split(",").includes("fips140=only")) continue;
-    const rule = "forbids SHA-1, so etcd crashes when it forms a cluster or adds a member";
-    yield problem(`extraEnv[${index}].value`, value, rule, "Write `fips140=on`");
-  }
-}
-
 export function goVariableProblem(name: string, value: string, version: string): RuleAndFix | undefined {
   if (name === "GOMEMLIMIT") return memoryLimitProblem(value);
   return name === "GODEBUG" ? debugProblem(value, version) : undefined;
@@ -61,7 +52,13 @@ function debugProblem(value: string, version: string): RuleAndFix | undefined {
     return { rule: `sets cgocheck to ${cgo} in GODEBUG, which makes etcd exit`, fix: "Remove that setting" };
   const fips = last(/^fips140=/)?.replace(/#.*/, "") ?? "";
   const knowsFips = isAtLeast(version, minorOf(version) === "3.5" ? GO_1_24["3.5"] : GO_1_24.later);
-  if (!knowsFips || /^(on|only|debug|off|)$/.test(fips)) return undefined;
+  // A cluster that has formed keeps running, but no member could be replaced, and no snapshot restored.
+  if (knowsFips && fips === "only")
+    return {
+      rule: "forbids SHA-1, so etcd crashes when it forms a cluster or adds a member",
+      fix: "Write `fips140=on`",
+    };
+  if (!knowsFips || /^(on|debug|off|)$/.test(fips)) return undefined;
   return {
     rule: `sets fips140 to \`${fips}\` in GODEBUG, which makes etcd exit`,
     fix: "Write `fips140=on` or `fips140=off`",

@@ -109,12 +109,13 @@ const FILES: [flag: string, consequence: string][] = [
 ];
 
 /** Valid but risky flags in `extraArgs`. */
-export function* riskyFlagWarnings({ extraArgs, hosts, tls }: EtcdSpec): Iterable<ConfigProblem> {
+export function* riskyFlagWarnings({ extraArgs, hosts, image, tls }: EtcdSpec): Iterable<ConfigProblem> {
   for (const [flag, applies, rule, fix] of RISKS) {
     const value = extraArgs[flag];
     if (value !== undefined && applies(value)) yield problem(joinPath("extraArgs", flag), value, rule, fix);
   }
-  if (hosts) return;
+  // Any other image may have the file.
+  if (hosts || !image.startsWith("quay.io/coreos/etcd:")) return;
   for (const [flag, consequence] of FILES) {
     const file = /(^|=)(\/[^,]+)/.exec(extraArgs[flag] ?? "")?.[2];
     if (file === undefined || WRITABLE.test(file) || (!tls && flag !== "auth-token")) continue;

@@ -160,7 +160,7 @@ async function untilUnmounted(
       return `${named(members)} still mounts it, so it was not deleted. Run the update again when no member mounts it`;
     if (users.length > 0)
       ports.report.warn?.(
-        `the update deletes ${what}, although ${named(users)} still mounts it: pods that mount it cannot be restarted`,
+        `the update deletes ${what}, although ${named(users)} still mounts it. Remove that mount, because such pods cannot be restarted`,
       );
     return { done: undefined };
   });

@@ -1,4 +1,4 @@
-import { keyName, memberName, PEER_PORT } from "../../config";
+import { type CodedProblem, codedProblem, keyName, memberName, PEER_PORT } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 
@@ -22,10 +22,10 @@ function has(pod: KubeObject, sidecar: string, ...lists: ("containers" | "initCo
 }
 
 /** etcd checks a peer's source address against the peer's certificate. `coming`: the next pod, if it is known. */
-export async function memberMeshWarnings(
+export async function memberMeshProblems(
   { ports, spec }: KubeCluster,
   coming: KubeObject | undefined,
-): Promise<string[]> {
+): Promise<CodedProblem[]> {
   if (!spec.tls) return [];
   const pods = coming ? [coming] : await ports.kube.list("v1", "Pod", spec.namespace);
   const members = pods.filter((pod) => pod === coming || pod.metadata.name === memberName(spec, 0));
@@ -33,9 +33,9 @@ export async function memberMeshWarnings(
     const pod = members.find((each) => has(each, sidecar, "containers", "initContainers"));
     const annotations = { ...pod?.metadata.annotations, ...spec.commonMetadata?.annotations, ...spec.pod?.annotations };
     if (!pod || annotations[keys[0]!]?.split(",").some((port) => Number(port) === PEER_PORT)) return [];
-    return [
-      `the members' pods have the sidecar ${sidecar}. With TLS, etcd refuses peers that connect through it: set ${keys.join(" and ")} to "${PEER_PORT}" in ${keyName("pod.annotations")}, in an update before TLS is added`,
-    ];
+    const rule = `the members' pods have the sidecar ${sidecar}, and with TLS, etcd refuses peers that connect through it`;
+    const fix = `Set ${keys.join(" and ")} to "${PEER_PORT}" there, in an update before TLS is added`;
+    return [codedProblem("ETCD_POD_REJECTED", "pod.annotations", undefined, rule, fix)];
   });
 }
 

@@ -20,7 +20,7 @@ export async function placementWarnings(cluster: KubeCluster, pods: LivePod[]): 
   if ((hard.length === 0 && !pod.nodeSelector && !pod.affinity?.nodeAffinity) || !(await mayReadNodes(cluster)))
     return [];
   const nodes = await cluster.ports.kube.list("v1", "Node", undefined).catch(tolerate(...UNREAD));
-  if (!nodes) return [`the nodes could not be listed, so the preview cannot tell whether they fit ${keyName("pod")}`];
+  if (!nodes) return [];
   const usable = nodes.filter((node) => takesMembers(node, pod));
   if (usable.length === 0)
     return [

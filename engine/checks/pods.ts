@@ -1,6 +1,7 @@
-import { type CodedProblem, codedProblem, keyName } from "../../config";
+import { type CodedProblem, codedProblem, describeProblem, keyName } from "../../config";
 import {
   finalStage,
+  PEER_STAGE,
   podDefaultsFor,
   renderBackup,
   renderWorkload,
@@ -25,7 +26,7 @@ import {
 } from "../scheduling";
 import { droppedFieldProblems } from "./dropped-fields";
 import { sharedManagers } from "./field-owners";
-import { jobMeshWarnings, memberMeshWarnings } from "./mesh";
+import { jobMeshWarnings, memberMeshProblems } from "./mesh";
 import { openShiftAdvice, openShiftProblems, openShiftWarnings } from "./openshift";
 import { quotaSumProblems } from "./resource-quota";
 
@@ -69,6 +70,9 @@ export async function tryPods(
   const isCertain = refusal && CERTAIN.includes(refusal.rule);
   // For a restart, the skipped check already gives its own warning.
   const isDoubtful = refusal && !isCertain && !(coming.members === "again" && skips(spec, "admission"));
+  const meshed = await memberMeshProblems(cluster, member.pod);
+  // Members that talk over TLS already may get around the sidecar in another way.
+  const addsTls = workload?.templateAnnotations[PEER_STAGE] === "plain";
   return [
     ...ofDelay,
     ...refuseOrWarn(spec, "quota", pod || coming.backupVolume ? await quotaSumProblems(cluster, pod) : []),
@@ -76,11 +80,15 @@ export async function tryPods(
     ...refuseOrWarn(spec, "admission", await openShiftProblems(cluster, refusal)),
     ...refuseOrWarn(spec, "features", droppedFieldProblems(spec, member.pod)),
     ...(template ? await openShiftWarnings(cluster, member.pod) : []),
-    ...(isDoubtful ? [`Kubernetes refuses a pod like those of the members, in a dry run: ${refusal.text}`] : []),
+    ...(isDoubtful
+      ? [
+          `Kubernetes refuses a pod like those of the members, in a dry run: ${refusal.text}. Check that your policies admit the members`,
+        ]
+      : []),
     ...(job.refusal
       ? [`Kubernetes refuses the pods that take and restore snapshots: ${job.refusal.text}. ${jobAdvice(job.refusal)}`]
       : []),
-    ...(await memberMeshWarnings(cluster, member.pod)),
+    ...(addsTls ? refuseOrWarn(spec, "admission", meshed) : meshed.map(describeProblem)),
     ...jobMeshWarnings(job.pod, ofJob?.spec.containers),
   ];
 }

@@ -11,7 +11,7 @@ import {
   ownIssuerProblems,
   type RecordedObjects,
 } from "../checks";
-import { refuse } from "../cluster";
+import { failedStep, refuse, waitFor } from "../cluster";
 import { type KubePorts, tolerate } from "../ports";
 import type { DriverPorts } from "./access";
 
@@ -80,4 +80,18 @@ export async function check(
 export async function assertUnused(ports: KubePorts, issuer: NamedIssuer): Promise<void> {
   // Without cert-manager, there are no Certificates.
   refuse((await issuerInUseProblems(ports, issuer).catch(tolerate("not-found"))) ?? []);
+}
+
+/** A self-signed CA takes about a second. */
+const CA_DEADLINE_MS = 30_000;
+
+/** Waits briefly for the CA's Secret. It does not fail, because a cluster's check says why its issuer is not ready. */
+export async function awaitCa(
+  { kube, clock }: KubePorts,
+  { namespace, secretName }: Omit<NamedIssuer, "kind">,
+): Promise<void> {
+  const what = `Secret ${namespace}/${secretName} to be issued`;
+  await waitFor({ clock, what, code: "ETCD_CERTIFICATE_NOT_ISSUED", deadlineMs: CA_DEADLINE_MS }, async () =>
+    (await kube.get("v1", "Secret", namespace, secretName)) ? { done: undefined } : "it does not exist",
+  ).catch(failedStep);
 }

@@ -13,15 +13,17 @@ import {
   showingUnknown,
 } from "../../config";
 import type { Cluster } from "../cluster";
-import { type Cost, costLine, costOf, leaseRisks, lossWarnings, rollingRestartsIn, stepLines } from "../plan";
+import { type Cost, costLine, costOf, leaseRisks, lossLines, rollingRestartsIn, stepLines } from "../plan";
 import type { Ports } from "../ports";
 import { type ComingUpdate, type Findings, warnOfKnownBugs } from "../update";
 import type { DriverPorts, PlanReport } from "./access";
 import { httpPortNotes, httpPortRisks } from "./http-port-lines";
+import { isRollback, lowerGenerationNotes, type NamedCas } from "./rollback";
 
 /** The preview of one cluster: the plan of all its resources, and the cost. */
 export interface PlanSummary extends Findings {
   cost: Cost;
+  isRollback?: boolean;
 }
 
 interface PlanRequest extends Omit<ComingUpdate, "steps"> {
@@ -29,21 +31,25 @@ interface PlanRequest extends Omit<ComingUpdate, "steps"> {
   isPreview: boolean | undefined;
   /** The spec with a placeholder for each value that the preview has assumed. */
   sketch?: EtcdSpec | undefined;
-  /** In an update: the steps and lockouts that are left, if its first half has already warned of the others. */
-  left?: Pick<Findings, "steps" | "lockouts">;
+  /** See `isRollback`. */
+  lastCas?: NamedCas | undefined;
+  /** In an update: the lockouts that are left, if its first half has already warned of the others. */
+  left?: Pick<Findings, "lockouts">;
 }
 
 /** Reports the plan of a whole update, with its warnings and its cost. */
 export async function reportPlan(
   cluster: Cluster<DriverPorts<Ports>>,
   found: Findings,
-  { isPreview, sketch, left, ...update }: PlanRequest,
+  { isPreview, sketch, left, lastCas, ...update }: PlanRequest,
 ): Promise<PlanSummary> {
   const { ports, spec } = cluster;
   const summary = summarizePlan(found, update.previous, spec);
   printWarnings(ports.report, isPreview ? summary : { ...summary, ...left }, isPreview);
   await warnOfKnownBugs(cluster, { ...update, steps: summary.steps });
-  if (isPreview) ports.report.plan(summaryLines(summary, update.previous, spec, sketch), summary.steps);
+  if (!isPreview) return summary;
+  const shown = { ...summary, isRollback: isRollback(summary.steps, update.previous, spec, lastCas) };
+  ports.report.plan(summaryLines(shown, update.previous, spec, sketch), summary.steps);
   return summary;
 }
 
@@ -72,13 +78,15 @@ export function summaryLines(
   const access = [...accessAfter(previous, spec).notes, ...httpPortNotes(previous, spec)];
   if (changes.length + plan.steps.length === 0) return [...access, ...plan.notes];
   const cost = costLine(plan.steps, plan.lockouts, plan.outage !== undefined);
+  const notes = [...plan.notes, ...quotaNotes(previous, spec), ...lowerGenerationNotes(plan.steps, previous, spec)];
   return [
     `Plan: ${headline(plan)}`,
+    ...section("Data:", lossLines(plan.steps)),
     ...section("Clients:", [...clientLines(plan, previous, sketch), ...access]),
     ...section("Config:", changes),
     ...(previous ? certificateLines(previous, spec) : []),
     ...section("Steps:", stepLines(plan.steps)),
-    ...section("Notes:", [...(cost ? [cost] : []), ...plan.notes, ...quotaNotes(previous, spec)]),
+    ...section("Notes:", [...(cost ? [cost] : []), ...notes]),
   ];
 }
 
@@ -94,7 +102,7 @@ function section(title: string, lines: string[]): string[] {
   return lines.length > 0 ? [title, ...lines.map((line) => `  ${line}`)] : [];
 }
 
-function headline({ steps, cost, isRebuild }: PlanSummary): string {
+function headline({ steps, cost, isRebuild, isRollback }: PlanSummary): string {
   if (isRebuild || steps.some(({ kind }) => kind === "start-over")) return "the cluster is created again";
   const all = rollingRestartsIn(steps);
   const count = all.filter(([first]) => first!.rolling.reason !== "repair").length;
@@ -111,7 +119,8 @@ function headline({ steps, cost, isRebuild }: PlanSummary): string {
     ...(isRepair ? [`a repair${then}`] : count > 0 ? [restarts] : []),
     ...(cost.mayBeMore ? ["the update may need restarts that the preview cannot predict"] : []),
   ];
-  return parts.join("; ") || "no member restarts";
+  const work = parts.join("; ") || "no member restarts";
+  return isRollback ? `a rollback of the unfinished CA rotation; ${work}` : work;
 }
 
 function clientLines(plan: PlanSummary, previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
@@ -187,18 +196,14 @@ function isMereAnnotation(path: string, { service }: EtcdSpec): boolean {
 }
 
 /**
- * Prints the warnings, starting with loss of data and of access. An update's summary replaces a lockout warning with
+ * Prints the warnings, starting with loss of access. An update's summary replaces a lockout warning with
  * who lost access.
  */
 export function printWarnings(
   report: Pick<PlanReport, "warn">,
-  { steps, warnings = [], lockouts = [] }: Pick<Findings, "steps" | "warnings" | "lockouts">,
+  { warnings = [], lockouts = [] }: Pick<Findings, "warnings" | "lockouts">,
   isPreview: boolean | undefined,
 ): void {
-  for (const line of new Set([
-    ...lossWarnings(steps),
-    ...lockouts.flatMap(({ warning }) => warning ?? []),
-    ...warnings,
-  ]))
+  for (const line of new Set([...lockouts.flatMap(({ warning }) => warning ?? []), ...warnings]))
     report.warn(line, isPreview ? undefined : lockouts.find(({ warning }) => warning === line)?.summary);
 }

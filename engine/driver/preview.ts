@@ -37,7 +37,7 @@ import { nearOutages, type Outage } from "./notice";
 import { type PlanSummary, reportPlan } from "./plan";
 import { renewalsOf } from "./renewals";
 import { checkCopy } from "./secrets";
-import { previousOf, rebuilding, type WholeRequest } from "./state";
+import { lastCasOf, previousOf, rebuilding, type WholeRequest } from "./state";
 import { reportStatus } from "./status";
 import * as users from "./users";
 import { hasWork } from "./work";
@@ -92,7 +92,11 @@ async function previewRunning(cluster: Cluster<DriverPorts>, request: PreviewReq
   const { spec, state, isReadOnly, own } = request;
   const { finished: previous } = state;
   const { first, second } = await previewHalves(cluster, request);
-  const summary = await reportPlan(cluster, joinHalves(first, second), { previous, isPreview: true });
+  const summary = await reportPlan(cluster, joinHalves(first, second), {
+    previous,
+    isPreview: true,
+    lastCas: lastCasOf(state),
+  });
   if (request.isFirst) for (const line of accessAfter(undefined, previous).warnings) cluster.ports.report.warn(line);
   cluster.ports.report.plan(own.lines);
   const changesUsers =

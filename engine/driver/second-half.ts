@@ -21,6 +21,7 @@ import {
 import type { DriverPorts } from "./access";
 import { type PlanSummary, reportPlan } from "./plan";
 import { type ComingRenewals, type LastCertificates, renewalsOf } from "./renewals";
+import { namedCas } from "./rollback";
 
 /* The second half of an update on Kubernetes, for a driver that runs it apart from the first. */
 
@@ -40,6 +41,8 @@ interface Checking {
   isReadOnly: boolean;
   /** See `reportPlan`. */
   sketch: EtcdSpec | undefined;
+  /** The trust bundle that the last finished update has led to, PEM. */
+  lastCas: string | undefined;
   /** The ID of a learner that the update removes before this half. */
   learner: string | undefined;
   /** The fingerprints that the driver has stored, and those that it will store. */
@@ -66,8 +69,9 @@ export async function check(ports: DriverPorts, request: Request, checking: Chec
   const preview = checking.isReadOnly ? previewReadOnly : previewRollout;
   const own = await preview(withoutMember(ports, checking.learner), request, await previousOf(cluster, request));
   const joined = joinHalves(first, own);
-  const left = { steps: own.steps, lockouts: joined.lockouts?.slice(first?.lockouts?.length) };
-  const summary = await reportPlan(cluster, joined, { previous: last, isPreview, sketch, left });
+  const left = { lockouts: joined.lockouts?.slice(first?.lockouts?.length) };
+  const lastCas = namedCas(checking.lastCas);
+  const summary = await reportPlan(cluster, joined, { previous: last, isPreview, sketch, left, lastCas });
   const { steps } = summary;
   const getsNewTemplate = steps.some(({ kind }) => kind === "template" || kind === "start-over");
   return {

@@ -2,6 +2,7 @@ import type { EtcdSpec, TlsSpec } from "../../config";
 import type { CertificateSecret } from "../certificates";
 import type { Rebuild, RebuildRequest, RolloutRequest, TrustFacts } from "../update";
 import type { SecretVersions } from "../users";
+import { type NamedCas, namedCas } from "./rollback";
 
 /** What a driver without Pulumi's state keeps from one update to the next. */
 export interface UpdateState {
@@ -13,6 +14,8 @@ export interface UpdateState {
   secrets?: CertificateSecret[] | undefined;
   /** The result of the last update's first half. `settled`: the trust bundle at the end of the update, PEM. */
   trust?: (TrustFacts & { settled: string }) | undefined;
+  /** While `isRunning`: the CAs of the last finished update, which the first half overwrites in `trust`. */
+  lastCas?: NamedCas | undefined;
   /** During a paused CA rotation: the settings before it. */
   pausedFrom?: TlsSpec | undefined;
   /** Fingerprints of the certificates of `tls.secrets`, by alias. */
@@ -42,4 +45,8 @@ export function rebuilding<Request extends WholeRequest>(request: Request, rebui
 
 export function previousOf({ state, isNew }: WholeRequest): EtcdSpec | undefined {
   return isNew ? undefined : state.finished;
+}
+
+export function lastCasOf({ isRunning, lastCas, trust }: UpdateState): NamedCas | undefined {
+  return isRunning ? lastCas : namedCas(trust?.settled);
 }

@@ -16,7 +16,7 @@ import {
   stepsAfter,
   stillUsedProblems,
 } from "../users";
-import type { DriverPorts, PlanReport } from "./access";
+import type { DriverPorts } from "./access";
 
 /* etcd's users and roles, at the end of an update. */
 
@@ -61,7 +61,8 @@ export async function check(ports: DriverPorts, spec: EtcdSpec, last: Last, chec
 
 /** Plans from the config alone, for when no member can be queried or a value is unknown. */
 export function assume({ report }: DriverPorts, spec: EtcdSpec, last: Last): Plan {
-  warnOfDeleted(report, droppedUsers(last.spec?.auth, spec.auth));
+  const deleted = droppedUsers(last.spec?.auth, spec.auth);
+  if (deleted.length > 0) report.plan([`this update deletes etcd users: ${deleted.join(", ")}`]);
   return { plan: same(last.spec?.auth, spec.auth) ? [] : UNKNOWN_PLAN, secrets: last.secrets };
 }
 
@@ -102,7 +103,6 @@ async function reportUsers(
   const own = [...steps.filter((step) => !earlier.some((each) => same(each, step))), ...restarts];
   const notes = found.steps.some(({ kind }) => kind === "enable") ? [LOCK] : [];
   if (isPreview) report.plan([...stepLines(own), ...notes], own);
-  warnOfDeleted(report, deleted);
   const isTold = whole?.lockouts?.some(({ kind }) => kind === lockout?.kind);
   if (lockout?.warning && !isTold) report.warn(lockout.warning, isPreview ? undefined : lockout.summary);
   for (const user of found.passwordless) report.warn(takesNoPassword(user));
@@ -116,10 +116,6 @@ async function reportUsers(
 async function leftStale(cluster: KubeCluster, work: TokenWork | undefined): Promise<string[]> {
   const { hit = [], restart = [], served = [] } = work ?? {};
   return [...(await readStaleTokens(cluster)), ...hit].filter((ref) => ![...restart, ...served].includes(ref));
-}
-
-function warnOfDeleted(report: PlanReport, users: string[]): void {
-  if (users.length > 0) report.warn(`this update deletes etcd users: ${users.join(", ")}`);
 }
 
 function takesNoPassword(user: string): string {

@@ -63,7 +63,8 @@ function withOwnServers(
   const warnings = [
     ...kept.flatMap(([, leaf]) => expiry(cluster, leaf, cas)).slice(0, 1),
     ...others.map(
-      ({ name }) => `${name} has no certificate of the old CA, so it serves only clients that trust the new one`,
+      ({ name }) =>
+        `${name} has no certificate of the old CA, so it serves only clients that trust the new one. Give all clients both CAs`,
     ),
     ...sharedFolder(cluster),
   ];

@@ -116,8 +116,8 @@ export function costLine(steps: PlanStep[], lockouts: Lockout[] = [], hasOutage 
   return parts.length > 0 ? `costs: ${[...parts, ...writes].join("; ")}` : undefined;
 }
 
-/** Warnings about the data that the steps destroy, worst first. */
-export function lossWarnings(steps: PlanStep[]): string[] {
+/** The data that the steps destroy, worst first. */
+export function lossLines(steps: PlanStep[]): string[] {
   const members = [...new Set(having(steps, "delete-volume").flatMap(membersOf))].sort();
   const volumes = volumeWords(areOnHosts(steps))[members.length === 1 ? "volume" : "volumes"];
   const isCopied = areOnHosts(having(steps, "replace-data"));

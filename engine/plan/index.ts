@@ -17,7 +17,7 @@ export {
   costOf,
   effectOf,
   type Lockout,
-  lossWarnings,
+  lossLines,
   needsEveryVoter,
   unknownCost,
 } from "./cost";

@@ -18,7 +18,9 @@ export interface ReportPort {
   step(report: StepReport): void;
   /** Shows what the update is waiting for, until the next call. The line is not recorded. */
   progress?(line: string): void;
-  /** For a line that the user must not miss. */
+  /** A fact about the update that needs no action. */
+  inform?(line: string): void;
+  /** For a line that asks the user to act. docs/reference/warnings.md lists them. */
   warn?(line: string): void;
   /** A warning that ends with a code snippet, whose lines are never wrapped. */
   warnWithCode?(line: string, code: string[]): void;

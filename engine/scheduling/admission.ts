@@ -3,7 +3,7 @@ import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { type ApiRejection, expected } from "../ports";
 import { ifAllowed } from "./if-allowed";
-import { judge } from "./named-checks";
+import { type Judged, judge } from "./named-checks";
 import { type PodFields, type PodTemplate, type RestartProblems, unseenWarning } from "./pod";
 import { exceededQuotas, type Quota } from "./quotas";
 
@@ -53,7 +53,7 @@ export function checkOf(refusal: ApiRejection | undefined): CheckName {
   return isOverQuota(refusal) ? "quota" : "admission";
 }
 
-export function admissionProblems(spec: EtcdSpec, asked: Asked): Required<RestartProblems> {
+export function admissionProblems(spec: EtcdSpec, asked: Asked): Judged {
   const { answer, quotas = [], present, next } = asked;
   const ofQuotas = judge(spec, "quota", { problems: exceededQuotas(quotas, present, next) });
   if (ofQuotas.problems.length > 0) return ofQuotas;

@@ -10,8 +10,7 @@ import {
 import { bytes, type Cluster, FULL, isOnKubernetes } from "../cluster";
 import { readClaim } from "../data";
 import { type LivePod, type MemberStorage, tolerate } from "../ports";
-import { judge } from "./named-checks";
-import type { RestartProblems } from "./pod";
+import { type Judged, judge } from "./named-checks";
 
 /* A defragmentation writes a second copy of the database beside the first. */
 
@@ -90,7 +89,7 @@ export async function startSpaceProblem(
 }
 
 /** Users can skip this check on Kubernetes, where the free space is an estimate. On hosts, it is measured. */
-export function judgeSpace(spec: EtcdSpec, problems: CodedProblem[]): Required<RestartProblems> {
+export function judgeSpace(spec: EtcdSpec, problems: CodedProblem[]): Judged {
   return spec.hosts ? { problems, warnings: [] } : judge(spec, "diskSpace", { problems });
 }
 

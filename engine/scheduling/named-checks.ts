@@ -2,6 +2,8 @@ import { type CheckName, describeProblem, type EtcdSpec, keyName } from "../../c
 import { refuse } from "../cluster";
 import { type Prediction, type RestartProblems, skipAdvice } from "./pod";
 
+export type Judged = Required<Omit<RestartProblems, "notes">>;
+
 interface NamedCheck {
   /** The case in which the prediction is wrong, worded to follow "If". */
   skipIf: string;
@@ -37,11 +39,7 @@ export function skips(spec: EtcdSpec, check: CheckName): boolean {
  * Adds to each problem how to skip its check. If the check is skipped, its problems become warnings, and its own warnings
  * are dropped.
  */
-export function judge(
-  spec: EtcdSpec,
-  check: CheckName,
-  { problems = [], warnings = [] }: RestartProblems,
-): Required<RestartProblems> {
+export function judge(spec: EtcdSpec, check: CheckName, { problems = [], warnings = [] }: RestartProblems): Judged {
   const name = skippedBy(spec, check);
   if (name) {
     const lead = `the update goes ahead despite this problem, because ${keyName("rollout.skipChecks")} has \`${name}\``;

@@ -7,7 +7,7 @@ import { ifAllowed } from "./if-allowed";
 import { apartRule, hasPodAffinity, type NodeRule, whyFull } from "./neighbours";
 import { NodePods } from "./node-pods";
 import { closedBy, isSelected, READ_NODES } from "./nodes";
-import { type PodObject, type Prediction, type RestartProblems, type Stop, skipAdvice, unseenWarning } from "./pod";
+import { type PodObject, type Prediction, type RestartProblems, type Stop, unseenWarning } from "./pod";
 import { ROUNDING, requestedResources, usage } from "./requests";
 import { allowsNode, type NodeSelector } from "./selectors";
 
@@ -55,8 +55,8 @@ export async function schedulingProblems(
     .find((name) => name && !KUBE_SCHEDULER.includes(name));
   if (other)
     return {
-      warnings: [
-        `the scheduler ${other} places the members by its own rules, so the update does not check whether a node can run a member's next pod. To silence this warning, ${skipAdvice("nodes")}`,
+      notes: [
+        `the scheduler ${other} places the members by its own rules, so the update does not check whether a node can run a member's next pod`,
       ],
     };
   if (!ownNodes) return { warnings: [unseenWarning("nodes", "get and list nodes")] };
@@ -64,10 +64,11 @@ export async function schedulingProblems(
   const problems: Prediction[] = [];
   for (const replacement of replacements.filter((each) => !canStay(each, ownNodes)))
     problems.push(...(await scheduler.place(replacement)));
-  return { problems, warnings: [...scheduler.doubts] };
+  return { problems, warnings: [...scheduler.doubts], notes: [...scheduler.notes] };
 }
 
 class Scheduler {
+  readonly notes = new Set<string>();
   readonly doubts = new Set<string>();
   /** The next pods that have been placed on a node. They replace the current pods of the same name. */
   private readonly placed: PodObject[] = [];
@@ -110,9 +111,7 @@ class Scheduler {
     const problem = noNodeProblem(this.cluster, present.metadata.name, verdicts, { isPinned, hasOther, canAdd });
     if (!canAdd || !isAutoscaled(next.spec, nodes)) return [problem];
     if (reach === "unknown") this.doubts.add(unseenWarning("nodes", "list persistentvolumes"));
-    this.doubts.add(
-      `${problem.rule}. An autoscaler manages nodes here, so the update counts on it to add one. To silence this warning, ${skipAdvice("nodes")}`,
-    );
+    this.notes.add(`${problem.rule}. An autoscaler manages nodes here, so the update counts on it to add one`);
     return [];
   }
 

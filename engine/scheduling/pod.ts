@@ -62,10 +62,11 @@ export interface Stop {
 /** A problem that a check predicts. `skipIf`: when to skip the check, overriding the text in `NAMED_CHECKS`. */
 export type Prediction = CodedProblem & { skipIf?: string };
 
-/** The findings of one check. Problems are definite, and warnings are uncertain. */
+/** The findings of one check. Problems are definite, warnings are uncertain, and notes need no action. */
 export interface RestartProblems {
   problems?: Prediction[];
   warnings?: string[];
+  notes?: string[];
 }
 
 /** The advice at the end of a message from a check that the config can skip. */

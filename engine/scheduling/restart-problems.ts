@@ -6,7 +6,7 @@ import { judgeSpace, startSpaceProblem } from "./disk-space";
 import { budgetProblems, readBudgets, refusedEviction } from "./eviction";
 import { memberPod, withOrdinal } from "./member-pod";
 import { missingObjects } from "./missing-objects";
-import { judge, skips } from "./named-checks";
+import { type Judged, judge, skips } from "./named-checks";
 import { UNREAD } from "./nodes";
 import { type Replacement, readOwnNodes, schedulingProblems } from "./placement";
 import type { PodFields, PodObject, PodTemplate, RestartProblems, Stop } from "./pod";
@@ -23,7 +23,7 @@ export async function findRestartProblems(
   all: Stop[],
   next: PodTemplate,
   isPreview: boolean,
-): Promise<Required<RestartProblems>> {
+): Promise<Judged & Pick<RestartProblems, "notes">> {
   const { spec } = cluster;
   const stops = all.filter(({ pod }) => isServing(pod));
   const ask = checkRunnerFor(cluster, isPreview);
@@ -58,14 +58,16 @@ export async function findRestartProblems(
   const blocked = replacements.flatMap((each) =>
     each.isEvicted ? budgetProblems(cluster, budgets, each.present) : [],
   );
+  const scheduling = (await ask("nodes", () => schedulingProblems(cluster, replacements, ownNodes))) ?? {};
   const found: RestartProblems[] = [
     admissions.find(({ problems }) => problems?.length) ?? admissions.find(({ warnings }) => warnings?.length) ?? {},
-    judge(spec, "nodes", (await ask("nodes", () => schedulingProblems(cluster, replacements, ownNodes))) ?? {}),
+    judge(spec, "nodes", scheduling),
     judge(spec, "eviction", { problems: [...blocked.slice(0, 1), ...refused] }),
   ];
   return {
     problems: found.flatMap(({ problems = [] }) => problems),
     warnings: found.flatMap(({ warnings = [] }) => warnings),
+    ...(scheduling.notes?.length && !skips(spec, "nodes") && { notes: scheduling.notes }),
   };
 }
 

@@ -124,7 +124,7 @@ export async function syncCertificates(
   });
   if (!wereIssued(previous)) await rememberRotation(cluster);
   await awaitCertificates(cluster, checkMaterial, kept);
-  await warnOfOldCa(cluster, replaced, finalCas ?? "");
+  await mentionOldCa(cluster, replaced, finalCas ?? "");
   journal.condition("CertificateSynced", "every certificate is issued");
   return journal.record().steps.length > before;
 }
@@ -144,12 +144,12 @@ async function ofUnseenCa(cluster: KubeCluster, { secretName, issuerRef }: LeafS
   return (await peekIssuer(cluster.ports, cluster.spec.namespace, issuerRef)) ? undefined : chain;
 }
 
-async function warnOfOldCa(cluster: KubeCluster, replaced: Map<LeafSpec, string>, finalCas: string): Promise<void> {
+async function mentionOldCa(cluster: KubeCluster, replaced: Map<LeafSpec, string>, finalCas: string): Promise<void> {
   const old = [...replaced].map(async ([{ secretName }, before]) =>
     haveSameSigner(before, (await cluster.secret(secretName))?.certificate ?? "", finalCas) ? [] : [before],
   );
   const { clock, report } = cluster.ports;
-  for (const warning of oldCaWarnings((await Promise.all(old)).flat(), finalCas, clock.now())) report.warn?.(warning);
+  for (const note of oldCaWarnings((await Promise.all(old)).flat(), finalCas, clock.now())) report.inform?.(note);
 }
 
 function restoreStep({ metadata }: KubeObject): PlanStep {

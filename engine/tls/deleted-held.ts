@@ -60,5 +60,5 @@ async function ofOldCa(update: Update<KubePorts>): Promise<SecretMaterial[]> {
 }
 
 function withoutOldCa(spec: EtcdSpec): string {
-  return `Secret ${heldSecretName(spec)} was deleted, and the old CA issues no other server certificate. Members get the current one, so clients that do not trust its CA lose access`;
+  return `Secret ${heldSecretName(spec)} was deleted, and the old CA issues no other server certificate. Members get the current one, so give its CA to the clients that lack it, and restart them`;
 }

@@ -12,28 +12,25 @@ import { readTrustedCas } from "../cluster";
 import type { KubePorts } from "../ports";
 import { peekCa, peekIssuer, wantedCopy } from "../sources";
 import { casNotIn, certificatesOf, haveSameSigner, issued, oldCaWarnings, type Trust } from "../x509";
-import { predictCas } from "./predicted-cas";
 
-/** Warns if members will still accept certificates from a CA that the update replaces. The input is the final CAs. */
+/** Notes if members will still accept certificates from a CA that the update replaces. The input is the final CAs. */
 export const warnOfOldCa: KubeAction<Trust | undefined> = {
   needsKubernetes: true,
   keepsState: true,
   sharesReads: true,
   readOnly: "skip",
-  plan: async (planning, finalCas) => ({ warnings: await findWarnings(planning, finalCas) }),
+  plan: async (planning, finalCas) => ({ notes: await findNotes(planning, finalCas) }),
 
-  /** Warns only about what the preview could not know without asking an issuer. */
+  /** Repeats it in the summary, because the preview may not have known the issuer's CA. */
   async run(running, finalCas) {
-    const { cluster, request, previous } = running;
+    const { cluster, previous } = running;
     if (!ownCertificates(previous?.tls).some((leaf) => hasOtherOrigin(running, leaf))) return;
-    const [warning] = await findWarnings(running, finalCas);
-    if (warning === undefined) return;
-    const predicted = await findWarnings(running, (await predictCas(cluster, request, previous)).trust);
-    if (predicted.length === 0) cluster.ports.report.warn?.(warning);
+    const [note] = await findNotes(running, finalCas);
+    if (note !== undefined) cluster.ports.report.inform?.(note);
   },
 };
 
-async function findWarnings(update: Update<KubePorts>, finalCas: Trust | undefined): Promise<string[]> {
+async function findNotes(update: Update<KubePorts>, finalCas: Trust | undefined): Promise<string[]> {
   const found = await Promise.all(
     ownCertificates(update.previous?.tls).map(async (leaf) => {
       const current = (await update.cluster.secret(leaf.secretName))?.certificate ?? "";
@@ -42,14 +39,12 @@ async function findWarnings(update: Update<KubePorts>, finalCas: Trust | undefin
   );
   if (found.every(({ signer }) => signer === "same")) return [];
   const staying = finalCas ? (finalCas.pem ?? "") : await knownToStay(update);
-  const warningsFor = (kind: Signer): string[] => {
+  const notesFor = (kind: Signer): string[] => {
     const leaves = found.flatMap(({ current, signer }) => (signer === kind ? current : []));
     return oldCaWarnings(leaves, staying, update.cluster.ports.clock.now());
   };
-  const certain = warningsFor("other");
-  return certain.length > 0
-    ? certain
-    : warningsFor("unknown").map((line) => `if the new issuer has another CA, ${line}`);
+  const certain = notesFor("other");
+  return certain.length > 0 ? certain : notesFor("unknown").map((line) => `if the new issuer has another CA, ${line}`);
 }
 
 type Signer = "same" | "other" | "unknown";

@@ -3,7 +3,7 @@ import { anchorsOf } from "./certificate";
 import { isAccepted } from "./chain";
 
 /**
- * The warning for a CA rotation after which old certificates still work. Empty if members will reject all of these certificates from the
+ * The note for a CA rotation after which old certificates still work. Empty if members will reject all of these certificates from the
  * old CA. `finalCas`: the CAs that remain trusted, as PEM.
  */
 export function oldCaWarnings(leaves: string[], finalCas: string, now: number): string[] {

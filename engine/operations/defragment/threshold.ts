@@ -45,8 +45,8 @@ export async function planAttempt(update: Update): Promise<MaintenancePlan | und
   const full = found?.all.find((each) => !fits(each.sizeInUse, each));
   if (!found || !full || found.warnings.length > 0) return undefined;
   const plan = await planMaintenance(observation, spec, { spared: sparedOf(found), disarms: true, isAttempt: true });
-  const warning = `${full.name} reports ${bytes(full.sizeInUse)} of its quota of ${bytes(full.quota!)} in use, which may include space that a compaction has freed. If a database is still full after its defragmentation, the update fails with ETCD_DATABASE_FULL, and leaves the other members alone`;
-  return plan && { ...plan, warnings: [warning] };
+  const note = `${full.name} reports ${bytes(full.sizeInUse)} of its quota of ${bytes(full.quota!)} in use, which may include space that a compaction has freed. If a database is still full after its defragmentation, the update fails with ETCD_DATABASE_FULL, and leaves the other members alone`;
+  return plan && { ...plan, notes: [...plan.notes, note] };
 }
 
 /** A preview cannot know the database sizes of members whose data this update replaces. */

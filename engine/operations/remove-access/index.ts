@@ -78,7 +78,6 @@ async function removeOnce(
   if (inUse) throw new FatalError("ETCD_CLIENT_RESTART_FAILED", describeProblem(inUse));
   await rememberDeleted(cluster, live, changes);
   if (changes.length === 0) return;
-  if (deleted.length > 0) cluster.ports.report.warn?.(`this update deletes etcd users: ${deleted.join(", ")}`);
   const change = async (): Promise<void> => {
     for (const each of changes) {
       done.push(each);

@@ -78,7 +78,7 @@ export class Clearance {
     if (found.position.revision > Number(of.ledger.revision ?? 0)) return BigInt(found.position.revision);
     if (!cluster.spec.backup || this.isDiscarded) return undefined;
     const { saved } = await this.snapshot([found]);
-    cluster.ports.report.warn?.(`the data of the interrupted restore is kept as ${saved} until you delete it`);
+    cluster.ports.report.inform?.(`the data of the interrupted restore is kept as ${saved} until you delete it`);
     return undefined;
   }
 

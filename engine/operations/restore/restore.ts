@@ -86,7 +86,7 @@ export class DataRestore implements Restoring {
     // The deletions require the phase, and scaling removes it if it comes from `annotatedLedger`. So save it.
     if (phase !== undefined) await changeLedger(this.cluster, (ledger) => ledger);
     if (this.goal === saved && token !== saved)
-      this.cluster.ports.report.warn?.(
+      this.cluster.ports.report.inform?.(
         `the interrupted restore of ${token} is cancelled: the cluster returns to the data that was saved before it, ${saved}`,
       );
     for (const step of restoreSteps(state, spec)) {
@@ -226,7 +226,7 @@ export class DataRestore implements Restoring {
     await this.clearance.forOthers(others);
     const claims = others.map((ordinal) => claimName(spec, ordinal));
     await this.site.deleteClaims(cluster, [...claims, ...recoveryClaimNames(spec)]);
-    if (this.wayBack) cluster.ports.report.warn?.(this.wayBack);
+    if (this.wayBack) cluster.ports.report.inform?.(this.wayBack);
     const { token, saved, savedIn } = this.restore;
     await this.end((ledger) => {
       const ended = { ...withUnsettled(ledger, spec.hosts?.members ?? []), inUse: undefined, newest: undefined };

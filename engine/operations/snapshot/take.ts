@@ -59,7 +59,7 @@ export async function keepData(observation: Observation, wanted: EtcdSpec): Prom
   for (const source of others) {
     const keptAs = keptName(cluster, `before-restore-${source}`);
     await saveData(observation, wanted, { id: keptAs, ...texts }, { source, keptAs });
-    cluster.ports.report.warn?.(
+    cluster.ports.report.inform?.(
       `${name} has the data of ${first}. That of ${source} may differ, and is kept in ${keptAs}`,
     );
   }

@@ -134,7 +134,9 @@ export function revocationWarnings(
         : [],
     ),
     ...(isOpen && unseen.length > 0
-      ? [`with ${key}, the holder of a revoked certificate can still connect without one`]
+      ? [
+          `with ${key}, the holder of a revoked certificate can still connect without one. Remove that key to shut it out`,
+        ]
       : []),
   ];
 }

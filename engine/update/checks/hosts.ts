@@ -31,7 +31,7 @@ export async function checkHandedCertificates(_: Planning, work: HostsWork): Pro
 }
 
 export async function mentionKeptCa(_: Planning, { cluster, request, presence, isEarly }: HostsWork): Promise<Part> {
-  return isEarly || presence.start !== "continue" ? {} : { warnings: await keptOldCa(cluster, request) };
+  return isEarly || presence.start !== "continue" ? {} : { notes: await keptOldCa(cluster, request) };
 }
 
 /** For a plan that has ended before the checks of the second half. */

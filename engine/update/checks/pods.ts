@@ -34,23 +34,24 @@ export async function checkPods(planning: Planning<KubePorts>): Promise<Part> {
   const ofPreviousPolicy = planning.review.due.replace === undefined ? [] : await checkPreviousPolicy(cluster);
   const makesPods =
     members !== "none" || restores || steps.some(({ kind }) => kind === "start" || kind === "scale-back");
-  const { notes, ...objects } = await checkPodObjects(cluster, {
+  const objects = await checkPodObjects(cluster, {
     makesPods: makesPods || steps.some(({ kind }) => kind === "template"),
     restores,
     createsNoObjects: planning.request.createsNoObjects,
   });
-  const hindered = early(restartWarnings(observation, cluster, steps));
+  const hindered = early(restartFindings(observation, cluster, steps));
   const found = [
     ...ofPreviousPolicy,
     ...objects.warnings,
     ...(await checkPolicy(cluster, { makesPods, restores })),
     ...(await tryPods(cluster, { members, restores, backupVolume }, release, workload)),
-    ...(await hindered),
+    ...(await hindered).warnings,
     ...(await denied),
     ...(await deleted),
   ];
   // Both dry runs may be rejected for the same reason.
   const warnings = [...new Set(found)];
+  const notes = [...objects.notes, ...((await hindered).notes ?? [])];
   if (members === "none") return { notes, warnings };
   // Members on new volumes go wherever the scheduler puts them.
   const staying = restores
@@ -60,27 +61,25 @@ export async function checkPods(planning: Planning<KubePorts>): Promise<Part> {
 }
 
 /** Throws `Refusal` if the steps stop a member that could not start again. `cluster` has the update's new spec. */
-async function restartWarnings(
+async function restartFindings(
   { workload, pods, release }: Observation,
   cluster: KubeCluster,
   steps: PlanStep[],
-): Promise<string[]> {
+): Promise<{ warnings: string[]; notes?: string[] }> {
   const stops = pods.flatMap((pod) => stopOf(pod, steps, cluster.spec.replicas));
-  if (!workload || stops.length === 0) return [];
+  if (!workload || stops.length === 0) return { warnings: [] };
   const next = await admittedMemberPod(cluster, workload, release);
-  const { problems, warnings } = await findRestartProblems(cluster, stops, next, true);
+  const { problems, warnings, notes = [] } = await findRestartProblems(cluster, stops, next, true);
   // A member that is down restarts first, and nothing may block the update from bringing it back.
   const down = steps.find(
     ({ kind, member }) =>
       kind === "restart" && !pods.some(({ name, ready, running }) => name === member && (ready || running)),
   );
   if (!down) refuse(problems);
-  return [
-    ...problems.map(
-      (problem) => `after ${down!.member} is back, the update will wait and fail: ${describeProblem(problem)}`,
-    ),
-    ...warnings,
-  ];
+  const later = problems.map(
+    (problem) => `after ${down!.member} is back, the update will wait and fail: ${describeProblem(problem)}`,
+  );
+  return { warnings: [...later, ...warnings], notes };
 }
 
 /** How the steps stop this member. Empty if they do not stop it, or if it is not meant to start again. */

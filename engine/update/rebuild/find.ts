@@ -82,7 +82,7 @@ async function keepData(cluster: KubeCluster): Promise<undefined> {
   const { ports, spec } = cluster;
   const pods = await cluster.allPods();
   if (pods.length === 0 || !pods.every(hasLostData))
-    return void ports.report.warn?.("no empty cluster is started, because members have data, or may have");
+    return void ports.report.inform?.("no empty cluster is started, because members have data, or may have");
   const claims = namesOf(await readClaims(cluster)).join(" ");
   const commands = `\`kubectl -n ${spec.namespace} delete pvc ${claims} --wait=false\` and \`kubectl -n ${spec.namespace} delete pod ${pods.map(({ name }) => name).join(" ")}\``;
   const rule = "no member finds its data, but members have run on these volumes, so the data may come back";

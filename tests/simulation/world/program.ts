@@ -92,6 +92,7 @@ export interface UpdateResult {
   preview: PreviewResult;
   /** Of the update itself. */
   warnings: string[];
+  notes: string[];
   /** The steps that were recorded, of the trust bundle and of the rollout. */
   recorded: string[];
   outcome: { restarts: RestartRecord[] };
@@ -119,7 +120,7 @@ export async function upWithoutPreview(
   const { steps: recorded = [], restarts = [] } =
     update.changed.get("rollout") ?? update.changed.get("trustBundle") ?? {};
   const outcome = { restarts };
-  return { warnings: update.warnings, recorded, outcome };
+  return { warnings: update.warnings, notes: update.lines, recorded, outcome };
 }
 
 /** One `pulumi preview`. */

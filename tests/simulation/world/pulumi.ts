@@ -58,7 +58,7 @@ export class Deployment {
       tell(line);
     };
     const step = ports.report.step.bind(ports.report);
-    const report = { step, plan: (lines: string[]) => tell(...lines), warn, progress: () => {} };
+    const report = { step, plan: (lines: string[]) => tell(...lines), inform: tell, warn, progress: () => {} };
     const connect = () => ({ ...ports, report });
     this.providers = "hosts" in ports ? { hosts: provider(connect, hostRollout) } : kubernetesProviders(connect);
   }

@@ -42,7 +42,13 @@ test("the tree of a cluster shows its issuer, its certificates and its workload"
   expect(under("EtcdCluster db")).toEqual(
     expect.arrayContaining(["EtcdIssuer db", "EtcdCertificates db", "EtcdWorkload db"]),
   );
-  expect(under("EtcdIssuer db")).toEqual(["IssuerSecret db-1", "Issuer db-root", "Certificate db-1", "Issuer db-1"]);
+  expect(under("EtcdIssuer db")).toEqual([
+    "IssuerSecret db-1",
+    "IssuedCa db-1",
+    "Issuer db-root",
+    "Certificate db-1",
+    "Issuer db-1",
+  ]);
   expect(under("EtcdCertificates db")).toContain("Certificate db-client-orders");
   expect(under("EtcdWorkload db")).toEqual(["PetSet db"]);
   // Pulumi deletes in the opposite order.
@@ -70,6 +76,7 @@ test("a ClusterIssuer below another issuer has no root of its own, and clusters 
   });
   expect(Object.keys(all).filter((title) => all[title].parent === "EtcdIssuer shop")).toEqual([
     "IssuerSecret shop-2",
+    "IssuedCa shop-2",
     "IssuerUse shop-2",
     "Certificate shop-2",
     "ClusterIssuer shop-2",

@@ -112,7 +112,7 @@ test("after a failure, the summary says how far a replacement has come", async (
 });
 
 test.each([
-  [true, ["would lose access", "Finished in 0 s."], []],
+  [true, ["would lose access", "Finished in 0 s."], [""]],
   [false, ["Finished in 0 s.", "Note that old ones lose access."], ["would lose access"]],
 ])("advice on clients lasts only in a preview (%s)", async (isPreview, kept, passing) => {
   const { update } = start();
@@ -121,6 +121,15 @@ test.each([
   await update.during(async () => {});
   update.finish();
   expect([lines(false), lines(true)]).toEqual([kept, passing]);
+});
+
+test("a warning that two resources find is logged once, and then leaves the resource's row", () => {
+  const { update } = start();
+  for (const type of ["TrustBundle", "Rollout"]) new EngineReport(urnOf(type), update).warn("repair it");
+  expect(log.mock.calls.map(([line]) => line)).toEqual([
+    { urn: urnOf("TrustBundle"), message: "repair it", severity: "warning", ephemeral: false },
+    { urn: urnOf("TrustBundle"), message: "", severity: "info", ephemeral: true },
+  ]);
 });
 
 test.each([

@@ -102,8 +102,9 @@ describe("Go's variables", () => {
     expect(versions.map((version) => problemsOf({ version, ...env("GODEBUG", value) }).length)).toEqual([0, 1]);
   });
 
-  test("a setting that crashes only new members is a warning", () => {
-    expect(warningsOf(env("GODEBUG", "fips140=only"))).toEqual([expect.stringContaining("adds a member")]);
+  test("a setting that crashes only new members is refused, and its fix is accepted", () => {
+    expect(problemsOf(env("GODEBUG", "fips140=only"))).toMatchObject([{ fix: "Write `fips140=on`" }]);
+    expect(problemsOf(env("GODEBUG", "fips140=on"))).toEqual([]);
   });
 });
 

@@ -98,7 +98,9 @@ describe("a mesh", () => {
   ])("with %s in %s needs %s for TLS", async (name, list, key) => {
     const found = async (to) =>
       (await warnings(plainSpec(), to, injecting(name, list))).filter((w) => w.includes(name));
-    expect(await found(tlsSpec())).toEqual([expect.stringContaining(key)]);
+    await expect(found(tlsSpec())).rejects.toThrow(key);
+    const skipping = tlsSpec(3, { rollout: { skipChecks: ["admission"] } });
+    expect(await found(skipping)).toEqual([expect.stringContaining(key)]);
     expect(await found(tlsSpec(3, { pod: { annotations: { [key]: "2381, 2380" } } }))).toEqual([]);
     expect(await found(plainSpec(3, restart))).toEqual([]);
   });

@@ -80,7 +80,7 @@ describe("among many nodes", () => {
 
   test("a read that fails costs only the note or the warning", async () => {
     for (const calls of [{ list: late }, { get: late }]) expect(await spreadNotes(cluster(calls), pods)).toEqual([]);
-    expect((await placementWarnings(cluster({ list: late }), pods)).join()).toMatch(/could not be listed/);
+    expect(await placementWarnings(cluster({ list: late }), pods)).toEqual([]);
   });
 });
 

@@ -69,7 +69,8 @@ describe("under an autoscaler, a member on a cordoned node", () => {
   ])("restarts with %s", async (_, given) => {
     expect(await ask({ ...usual, ...given })).toMatchObject({
       refusal: "",
-      warnings: [expect.stringContaining("counts on it to add one")],
+      warnings: [],
+      notes: [expect.stringContaining("counts on it to add one")],
     });
   });
 

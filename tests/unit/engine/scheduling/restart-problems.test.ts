@@ -119,6 +119,11 @@ describe("nodes", () => {
   test.each([
     ["an autoscaler", { nodes: [node("a", cordoned, { "karpenter.sh/nodepool": "x" })] }, /is cordoned. An autoscaler/],
     ["another scheduler", { nodes: tainted, next: needing("1Gi", { schedulerName: "volcano" }) }, /scheduler volcano/],
+  ])("are left to %s, as the plan notes", async (_, given, text) => {
+    expect(await ask(given)).toMatchObject({ ...fine, notes: [expect.stringMatching(text)] });
+  });
+
+  test.each([
     ["no right to read nodes", { nodes: tainted, forbidden: ["list nodes"] }, /may not get and list nodes/],
     [
       "no right to read volumes",

@@ -73,13 +73,13 @@ export async function ask({
     isEvicted: true,
     ...stop,
   }));
-  const { problems, warnings } = await findRestartProblems(
+  const { problems, ...found } = await findRestartProblems(
     cluster,
     stops,
     { metadata: { labels }, spec: next },
     isPreview,
   );
-  return { refusal: problems.map(describeProblem).join("\n"), warnings, asked };
+  return { refusal: problems.map(describeProblem).join("\n"), ...found, asked };
 }
 
 export const fine = { refusal: "", warnings: [] };

@@ -20,8 +20,9 @@ const FREE: Cost = {
 const cutsOff = { workloads: [], unseenClients: true };
 const RESTORE: Cost = { ...FREE, restarts: 3, passes: 1, pausesWrites: true, deletedVolumes: 3, replacesData: true };
 const LOSS = [
-  expect.stringMatching(/^this update replaces the data of the cluster/),
-  "this update deletes the volumes of db-0, db-1, db-2",
+  "Data:",
+  expect.stringMatching(/^ {2}this update replaces the data of the cluster/),
+  "  this update deletes the volumes of db-0, db-1, db-2",
 ];
 
 const restart = { rollout: { restart: "1" } };
@@ -55,10 +56,10 @@ test.each<[string, EtcdSpec, EtcdSpec, Partial<Cost>]>([
   ],
   ["a restart before three members become one", plainSpec(), plainSpec(1, restart), { restarts: 3, passes: 1 }],
 ])("%s", async (_, from, to, expected) => {
-  const { cost, planned, warnings } = await shown(await Scenario.settled(from), to);
+  const { cost, planned, notes } = await shown(await Scenario.settled(from), to);
   expect(planned).not.toEqual([]);
   expect(cost).toEqual({ ...FREE, ...expected });
-  expect(warnings.join()).not.toMatch(/this update/);
+  expect(notes).not.toContain("Data:");
 });
 
 describe.each([1, 2, 3])("cost and notes agree on whether writes pause with %i members", (replicas) => {
@@ -77,15 +78,14 @@ describe.each([
   ["without TLS", plainSpec],
   ["with TLS", tlsSpec],
 ])("%s", (_, specOf) => {
-  test("a restore warns first, in the preview and in the update", async () => {
+  test("the plan of a restore begins with the data that is lost", async () => {
     const { preview, warnings } = await (await Scenario.settled(specOf())).once(specOf(3, restore));
     expect(preview.cost).toEqual(RESTORE);
-    expect(preview.notes.slice(0, 2)).toEqual(LOSS);
+    expect(preview.notes.slice(1, 4)).toEqual(LOSS);
     expect(preview.notes).toContain(
       "  costs: 3 member restarts; 3 volumes are deleted; reads and writes pause until a member serves again",
     );
-    for (const each of [preview.warnings, warnings])
-      expect(each.filter((line) => line.startsWith("this update"))).toEqual(LOSS);
+    expect([...preview.warnings, ...warnings]).toEqual([]);
   });
 
   test("a recovery", async () => {
@@ -97,9 +97,9 @@ describe.each([
   });
 
   test("a replacement", async () => {
-    const { cost, warnings } = await shown(await Scenario.settled(specOf()), specOf(3, replace));
+    const { cost, notes } = await shown(await Scenario.settled(specOf()), specOf(3, replace));
     expect(cost).toEqual({ ...FREE, restarts: 1, passes: 1, deletedVolumes: 1 });
-    expect(warnings[0]).toBe("this update deletes the volume of db-1");
+    expect(notes.slice(1, 3)).toEqual(["Data:", "  this update deletes the volume of db-1"]);
   });
 
   test("a new cluster from a snapshot costs nothing", async () => {

@@ -7,14 +7,14 @@ import { ANY_NAME, givenSpec, ownCaSpec } from "../../../simulation/world/specs"
 
 const from = (name: string, tls = {}) =>
   tlsSpec(1, { tls: { issuerRef: { name, kind: "Issuer" }, ...ANY_NAME, ...tls } });
-const count = (warnings: string[]) => warnings.filter((line) => line.includes("old CA still work")).length;
+const count = (notes: string[]) => notes.filter((line) => line.includes("old CA still work")).length;
 const bundleOf = async (scenario: Scenario, spec: EtcdSpec) =>
   (await scenario.faults.run((ports) => readBundle(new Cluster(ports, spec))))!;
 
 /** How often the preview and the update warn. */
-async function warned(scenario: Scenario, spec: EtcdSpec): Promise<number[]> {
-  const { preview, warnings } = await scenario.once(spec);
-  return [count(preview.warnings), count(warnings)];
+async function noted(scenario: Scenario, spec: EtcdSpec): Promise<number[]> {
+  const { preview, notes } = await scenario.once(spec);
+  return [count(preview.notes), count(notes)];
 }
 
 async function underOneRoot(type: "ca" | "vault") {
@@ -39,18 +39,18 @@ describe.each([
     const { scenario } = await underOneRoot(type);
     const stolen = scenario.world.certManager.secrets.get("db-client-cert")!.certificate;
     const works = async () => accepts(await bundleOf(scenario, from("ca-a")), stolen, scenario.world.now());
-    expect(await warned(scenario, from("ca-b"))).toEqual(times);
+    expect(await noted(scenario, from("ca-b"))).toEqual(times);
     expect(await works()).toBe(true);
-    expect(await warned(scenario, from("ca-b"))).toEqual([0, 0]);
-    expect(await warned(scenario, tlsSpec(1, { tls: { issuer: {} } }))).toEqual([0, 0]);
+    expect(await noted(scenario, from("ca-b"))).toEqual([0, 0]);
+    expect(await noted(scenario, tlsSpec(1, { tls: { issuer: {} } }))).toEqual([0, 0]);
     expect(await works()).toBe(false);
   });
 
-  test("a rotation warns only if the intermediate is another", async () => {
+  test("a rotation gets a note only if the intermediate is another", async () => {
     const { scenario, issuer } = await underOneRoot(type);
-    expect(await warned(scenario, from("ca-a", { rotate: "1" }))).toEqual([0, 0]);
+    expect(await noted(scenario, from("ca-a", { rotate: "1" }))).toEqual([0, 0]);
     issuer.habits = { signsWith: issuer.authority.intermediate("next") };
-    expect(await warned(scenario, from("ca-a", { rotate: "2" }))).toEqual(times);
+    expect(await noted(scenario, from("ca-a", { rotate: "2" }))).toEqual(type === "ca" ? [1, 0] : [0, 1]);
   });
 });
 
@@ -58,11 +58,11 @@ test.each([
   ["an issuer", from("ca-a"), from("ca-b")],
   ["tls.ca", ownCaSpec(1), ownCaSpec(1, { ca: { generation: 2 } })],
   ["given Secrets", givenSpec(1), givenSpec(1, "given-next")],
-])("the old CA of %s in trustedCAs gets a warning, in that update only", async (_, before, after) => {
+])("the old CA of %s in trustedCAs gets a note, in that update only", async (_, before, after) => {
   const scenario = await Scenario.settled(before);
   const kept = { ...after, tls: { ...after.tls!, trustedCAs: [{ pem: await bundleOf(scenario, before) }] } };
-  expect(await warned(scenario, kept)).toEqual([1, 1]);
-  expect(await warned(scenario, kept)).toEqual([0, 0]);
+  expect(await noted(scenario, kept)).toEqual([1, after.tls!.secrets ? 0 : 1]);
+  expect(await noted(scenario, kept)).toEqual([0, 0]);
 });
 
 test("an expired CA in trustedCAs causes no restart and no warning", async () => {
@@ -72,16 +72,16 @@ test("an expired CA in trustedCAs causes no restart and no warning", async () =>
   expect(scenario.invariants.evictions).toEqual([]);
 });
 
-test.each(["ca", "vault"] as const)("another %s issuer with the same CA gets no warning", async (type) => {
+test.each(["ca", "vault"] as const)("another %s issuer with the same CA gets no note", async (type) => {
   const scenario = new Scenario(from("ca-a"));
   const { issuers } = scenario.world.certManager;
   Object.assign(issuers.get("Issuer/ca-b")!, { type, authority: issuers.get("Issuer/ca-a")!.authority });
   await scenario.until(from("ca-a"));
-  expect(await warned(scenario, from("ca-b"))).toEqual([0, 0]);
+  expect(await noted(scenario, from("ca-b"))).toEqual([0, 0]);
 });
 
-test("the warning does not claim that the CA changes if the issuer's intermediate cannot be read", async () => {
+test("the note does not claim that the CA changes if the issuer's intermediate cannot be read", async () => {
   const { scenario } = await underOneRoot("vault");
-  const { warnings } = await scenario.once(from("ca-b"));
-  expect(warnings).toContainEqual(expect.stringMatching(/^if the new issuer has another CA, certificates of/));
+  const { notes } = await scenario.once(from("ca-b"));
+  expect(notes).toContainEqual(expect.stringMatching(/^if the new issuer has another CA, certificates of/));
 });

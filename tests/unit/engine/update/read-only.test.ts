@@ -86,7 +86,7 @@ test("with users and applications, only a change of the config is a difference",
   expect((await readerPreview(story, story.spec())).changed).toEqual([]);
   const fewer = await readerPreview(story, story.spec({ auth: { users: [APP, JOB] } }));
   expect(fewer.changed).toContain("authentication");
-  expect(fewer.warnings).toContain("this update deletes etcd users: web");
+  expect(fewer.notes).toContain("this update deletes etcd users: web");
   const { text } = await readerPreview(story, story.spec({ tls: CA_B }));
   expect(text).toContain("the CA changes");
   expect(text).toContain("the update restarts deployment/app, deployment/web");

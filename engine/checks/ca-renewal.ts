@@ -19,6 +19,12 @@ interface CaSpec {
   issuerRef?: { name: string; kind?: string; group?: string };
 }
 
+/**
+ * A CA that keeps its key for longer than this is as good as any other until then. A year of failed updates is time
+ * enough to have it changed, even if another team owns it.
+ */
+const NOTICE_MS = 365 * 86_400_000;
+
 /** Issuers can sign each other's CAs in a circle. */
 const MAX_PARENTS = 5;
 
@@ -52,7 +58,7 @@ export async function readCaFuture(
   const { privateKey, issuerRef: parent } = (certificate?.spec ?? {}) as CaSpec;
   // Since cert-manager 1.18, the default is Always. It is not written into the object.
   const renewal = { at, rekeys: isAnchor && privateKey?.rotationPolicy !== "Never" };
-  if (renewal.rekeys) {
+  if (renewal.rekeys && at - ports.clock.now() < NOTICE_MS) {
     const rekeying = { at, namespace: home.namespace, name, isAssumed, isOfPulumi: isOfPulumi(certificate) };
     return { anchor, renewal, rekeying };
   }

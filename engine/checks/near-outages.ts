@@ -9,7 +9,7 @@ const LAST_CHANCE_MS = 2 * DAY_MS;
 
 /**
  * Lists what will cut members or clients off unless somebody acts, one line each, with the fix. An expiry counts from
- * two weeks before, and not if cert-manager or a later update prevents it. A new key for a CA counts at once.
+ * two weeks before, and not if cert-manager or a later update prevents it. A new key for a CA counts a year ahead.
  */
 export function nearOutages(spec: EtcdSpec, terms: LeafTerm[], now: number): string[] {
   const lines = terms.flatMap((term) =>

@@ -14,7 +14,7 @@ export interface CaTerm {
   exchangedFrom?: number;
   /** When cert-manager renews the CA, and whether with a new key; absent if no such renewal is known. */
   renewal?: { at: number; rekeys: boolean };
-  /** Present if cert-manager will give a new key to this CA, or to the one above it that members trust. */
+  /** Present if, within a year, cert-manager gives a new key to this CA or to the one above it that members trust. */
   rekeying?: Rekeying;
 }
 

@@ -32,7 +32,7 @@ test.each<[string, EtcdSpec, LeafTerm]>([
   [
     "rotationPolicy: Never",
     issuer,
-    leaf(0, 90, renewed(60, { rekeying: { at: at(2400), namespace: "data", name: "ca" } })),
+    leaf(0, 90, renewed(60, { rekeying: { at: at(300), namespace: "data", name: "ca" } })),
   ],
   ["rollout restart deployment/a", issuer, leaf(0, 13, forgotten({ isOutdated: true, isRestartable: true }))],
   ["Replace its pods", issuer, leaf(0, -1, forgotten({ by: "pod/a", isOutdated: true }))],

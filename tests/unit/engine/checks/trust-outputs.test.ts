@@ -104,6 +104,14 @@ describe("the terms of a CA", () => {
     expect(await caOf(surroundings)).toMatchObject({ label: "Issuer data/ca-a", ...expected });
   });
 
+  test.each([
+    ["2027-01-31", true],
+    ["2027-02-02", false],
+  ])("name the Certificate if its new key, on %s, is less than a year away: %s", async (renewalTime, isNear) => {
+    const { rekeying } = await caOf({ signer: root, caCertificate: { status: { renewalTime } } });
+    expect(rekeying?.name).toBe(isNear ? "the-ca" : undefined);
+  });
+
   test("that was renewed with the same key say when an update replaces its old certificate", async () => {
     const signer = root.renewed({ notBefore: new Date("2026-01-15"), notAfter: new Date("2037-01-01") });
     const exchangedFrom = Date.parse("2036-01-01") - 30 * 86_400_000;

@@ -16,6 +16,7 @@ import { NO_SPACE } from "../members";
 import { type AdoptionProblem, ANY_FAILURE, type HostsPorts, type Member, tolerate } from "../ports";
 import { type LiveVersions, readVersions, refuseUnhealthy } from "../restarts";
 import type { HostsRequest } from "./actions";
+import { adoptedDependents } from "./adoption-dependents";
 import { sourceProblems } from "./adoption-tls";
 import { userProblems } from "./adoption-user";
 import { namesOf } from "./health";
@@ -43,12 +44,12 @@ export async function checkHosts(ports: HostsPorts, request: HostsRequest, isEar
   }
   // Report the need to upgrade first, because the upgrade may change which flags the other problems ask for.
   const names = hostNames(spec);
-  refuse(
-    tooOldProblems(
-      spec,
-      found.flatMap(({ etcd }, i) => (etcd?.version ? [{ name: names[i]!, server: etcd.version }] : [])),
-    ),
+  const dependents = await adoptedDependents(ports.hosts, spec, found);
+  const tooOld = tooOldProblems(
+    spec,
+    found.flatMap(({ etcd }, i) => (etcd?.version ? [{ name: names[i]!, server: etcd.version }] : [])),
   );
+  if (tooOld.length > 0) refuse([...dependents, ...tooOld]);
   const asked = new Cluster(ports, spec).tolerating(LEFT_ALARMS);
   const seen = await observe(asked).catch(tolerate(...ANY_FAILURE));
   const adoption: Adoption = {
@@ -68,7 +69,13 @@ export async function checkHosts(ports: HostsPorts, request: HostsRequest, isEar
   );
   if (request.program && unused.length > 0 && problems.length > 0)
     ports.report.warn?.(`${keyName("acceptChanges")} names no change that the preview has found: ${unused.join(", ")}`);
-  refuseWithBlock(ports, request, [...serviceProblems(spec, found), ...occupied, ...problems, ...lacking]);
+  refuseWithBlock(ports, request, [
+    ...dependents,
+    ...serviceProblems(spec, found),
+    ...occupied,
+    ...problems,
+    ...lacking,
+  ]);
   const pods = await asked.pods();
   const expired = pods.filter(({ stranded }) => stranded === "expired");
   if (expired.length > 0) refuse(oneClusterProblems(spec, await ports.hosts.survey()));

@@ -1,8 +1,8 @@
 import type { EtcdSpec } from "../../config";
 import { quote } from "../../manifests";
 import type { OwnerClaim } from "../checks";
-import { Cluster, FatalError, withLease } from "../cluster";
-import { stopMember } from "../members";
+import { Cluster, FatalError, refuse, withLease } from "../cluster";
+import { dependentProblems, stopMember } from "../members";
 import { expected, type HostFacts, type HostsPorts } from "../ports";
 import { GUIDE } from "./health";
 import { keptOn } from "./kept";
@@ -27,8 +27,10 @@ export async function destroyHosts(
   await withLease(ports, spec, holder, async (guarded) => {
     const own = await ownHosts(guarded, claim);
     if (own.length === 0) return;
+    const units = own.map(({ name }) => name);
+    refuse(await dependentProblems(guarded.hosts, spec.hosts!.service, units));
     await guarded.hosts.keep(own.filter(({ isForeign }) => !isForeign).map((host) => keptOn(spec, host)));
-    await stopMember(new Cluster(guarded, spec), { reason: "destroy", units: own.map(({ name }) => name) });
+    await stopMember(new Cluster(guarded, spec), { reason: "destroy", units });
     // The host that holds the Lease may have had no other files to remove.
     await ports.lock.remove();
   });

@@ -128,7 +128,7 @@ async function provisionProblems(update: Update, work: HostsWork): Promise<Coded
   const { review } = update;
   const isReplaced = ({ name }: HostFacts): boolean =>
     dueSource(review) !== undefined || withoutToken(review.due.replace ?? "") === name;
-  const mounted = mountProblems(update.cluster.spec.hosts!, work.presence.facts.filter(isReplaced));
+  const mounted = await mountProblems(work.cluster, work.presence.facts.filter(isReplaced));
   return [...unaskedMoves(update, observation), ...ofTls, ...mounted];
 }
 

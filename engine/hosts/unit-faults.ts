@@ -1,7 +1,8 @@
-import type { CodedProblem, HostsSpec } from "../../config";
+import type { CodedProblem } from "../../config";
 import { renderInstalled } from "../../manifests";
 import { mismatch } from "../adoption";
 import type { HostsCluster } from "../cluster";
+import { dependentProblems } from "../members";
 import type { HostFacts } from "../ports";
 
 /** Why the units of this config would not run. Each host tries its own, without starting etcd. */
@@ -16,7 +17,14 @@ export async function unitProblems({ spec, ports }: HostsCluster): Promise<Coded
 }
 
 /** Refuses to replace data that has a disk mounted in it, because the members would stop before that fails. */
-export function mountProblems({ service }: HostsSpec, facts: HostFacts[]): CodedProblem[] {
+export async function mountProblems({ spec, ports }: HostsCluster, facts: HostFacts[]): Promise<CodedProblem[]> {
+  const { service } = spec.hosts!;
+  const names = facts.flatMap(({ name, mounts = [] }) => (mounts.length > 0 ? [name] : []));
+  // The remedy stops the member.
+  return [...(await dependentProblems(ports.hosts, service, names)), ...mountRemedies(service, facts)];
+}
+
+function mountRemedies(service: string, facts: HostFacts[]): CodedProblem[] {
   return facts.flatMap(({ name, mounts = [] }) =>
     mounts.slice(0, 1).map((path) => {
       const rule = `has a file system mounted at ${path}, so its member's data cannot be replaced`;

@@ -22,5 +22,14 @@ export { removeMember } from "./removal";
 export { notForwarding } from "./renewals";
 export { compareRoutinely } from "./routine";
 export { checkSameData, compareFor, compareRecently, forgetComparisons } from "./same-data";
-export { awaitStop, type StopChecks, scaling, stopMember, tryStop } from "./stop";
+export {
+  awaitStop,
+  dependentProblem,
+  dependentProblems,
+  droppedDependentProblems,
+  type StopChecks,
+  scaling,
+  stopMember,
+  tryStop,
+} from "./stop";
 export { type Dial, failedDials, type Registration, register } from "./url-trial";

@@ -74,6 +74,21 @@ export interface PreviousCertificate {
   certificate: string;
 }
 
+/** A unit that systemd stops or restarts along with a member. */
+export interface DependentUnit {
+  unit: string;
+  /** Such as `Requires`. */
+  setting: string;
+  /** The name of the member's unit in that setting, which may be an alias. */
+  on: string;
+  /** The file with that setting, if it was found. */
+  file?: string;
+  /** Whether the file is a link in a `.requires` directory. */
+  isLink?: boolean;
+  /** The running units that would stop: this one, and those that depend on it. Never empty. */
+  running: string[];
+}
+
 /** Operations on hosts that Kubernetes would perform by itself. */
 export interface HostsPort {
   /** Throws unless all hosts respond. The error has one line per host. */
@@ -100,6 +115,10 @@ export interface HostsPort {
    * host's next unit file.
    */
   unitFaults(host: string, unit?: string): Promise<RuleAndFix[]>;
+  /** What would stop along with a service on a host. Default: the member's service. */
+  dependents(host: string, service?: string): Promise<DependentUnit[]>;
+  /** The same for a host that was removed from the config. Empty unless it still has this owner's member. */
+  previousDependents(host: Pick<HostSpec, "name">, owner: string): Promise<DependentUnit[]>;
   /** Makes the units that the members have now final. */
   forgetPrevious(names: string[]): Promise<void>;
   /** The certificates in the directories from which an adopted member used to read its own certificates. */

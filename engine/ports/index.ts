@@ -280,6 +280,8 @@ export const PLAIN_READS = {
     "lostFolders",
     "previousPod",
     "unitFaults",
+    "dependents",
+    "previousDependents",
   ],
   snapshots: ["missingTools", "list", "trialPod"],
   members: ["ping"],

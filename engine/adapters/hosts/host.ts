@@ -26,7 +26,7 @@ import {
   TRUST_BUNDLE_KEY,
   toolPath,
 } from "../../../manifests";
-import type { ExitCause, LivePod, SecretMaterial } from "../../ports";
+import type { DependentUnit, ExitCause, LivePod, SecretMaterial } from "../../ports";
 import { type HttpAnswer, tryGet } from "../etcd";
 import { exitCause, exitLine } from "../exit-reason";
 import { expandHome } from "../home";
@@ -34,6 +34,7 @@ import { activateScript } from "./activation-scripts";
 import { type ForeignMember, findForeignMember, overwrittenPod } from "./adoption";
 import { configuredHash } from "./configured-hash";
 import { stampOf } from "./copied-binary";
+import { dependentsScript, readDependents } from "./dependent-scripts";
 import { HostError } from "./host-error";
 import { type HostState, readState } from "./host-state";
 import { Readiness } from "./readiness";
@@ -220,6 +221,11 @@ export class Host {
     const foreign = unit !== undefined && !installed ? await this.foreignMember() : undefined;
     const trial = { unit: unit ?? nextText, isWritten: unit === undefined, adopted: foreign?.dropIn };
     return readFaults(this.hosts, await this.ssh.run(unitCheckScript(this.hosts, trial)));
+  }
+
+  /** See `HostsPort`. */
+  async dependents(service = this.hosts.service): Promise<DependentUnit[]> {
+    return readDependents(service, await this.ssh.run(dependentsScript(service)));
   }
 
   /** Copies etcd to the host, unless the host has it. */

@@ -3,6 +3,7 @@ import type { HostsAccess, HostsSpec, RuleAndFix } from "../../../config";
 import { type Bootstrap, bootstrapFile, OWNER, quote, rootFile, trustFiles } from "../../../manifests";
 import type {
   AdoptionProblem,
+  DependentUnit,
   FoundHost,
   HostFacts,
   HostsPort,
@@ -93,6 +94,14 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
 
   async unitFaults(name: string, unit?: string): Promise<RuleAndFix[]> {
     return (await this.#hosts.find((host) => host.name === name)?.unitFaults(unit)) ?? [];
+  }
+
+  async dependents(name: string, service?: string): Promise<DependentUnit[]> {
+    return (await this.#hosts.find((host) => host.name === name)?.dependents(service)) ?? [];
+  }
+
+  previousDependents({ name }: { name: string }, owner: string): Promise<DependentUnit[]> {
+    return this.#previous.dependents(name, owner);
   }
 
   wipe(names: string[], keeps = false): Promise<void> {

@@ -1,12 +1,19 @@
 import type { HostSpec, HostsSpec } from "../../../config";
 import { OWNER, placeIn } from "../../../manifests";
-import { Failure, type LivePod } from "../../ports";
+import { type DependentUnit, Failure, type LivePod } from "../../ports";
 import { releaseScript } from "./data-scripts";
 import type { Host } from "./host";
 
 /** Includes the address, because the member's new machine may have the same name. */
 export function previousPodName({ name, address }: HostSpec): string {
   return `${name}@${address}`;
+}
+
+/** The machine may be one of the current hosts, or may belong to another cluster by now. */
+async function hasMemberOf(owner: string, host: Host): Promise<boolean> {
+  const { record, nextText } = await host.state();
+  const { member, address } = placeIn(nextText);
+  return record?.[OWNER] === owner && member === host.name && address === host.place.address;
 }
 
 /** The hosts from the last update that were removed from the config. Any of them may be dead. */
@@ -29,12 +36,12 @@ export class PreviousHosts {
 
   async release(name: string, owner: string): Promise<void> {
     await this.ask(name, async (host) => {
-      const { record, nextText } = await host.state();
-      const { member, address } = placeIn(nextText);
-      // The machine may be one of the current hosts, or may belong to another cluster by now.
-      if (record?.[OWNER] === owner && member === name && address === host.place.address)
-        await host.ssh.run(releaseScript(this.spec));
+      if (await hasMemberOf(owner, host)) await host.ssh.run(releaseScript(this.spec));
     });
+  }
+
+  dependents(name: string, owner: string): Promise<DependentUnit[]> {
+    return this.ask(name, async (host) => ((await hasMemberOf(owner, host)) ? host.dependents() : []));
   }
 
   private async ask<T>(name: string, question: (host: Host) => Promise<T>): Promise<T> {

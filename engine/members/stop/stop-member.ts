@@ -1,6 +1,7 @@
 import { type Cluster, isOnKubernetes, unshared } from "../../cluster";
 import type { LivePod } from "../../ports";
 import type { StoppingHostsPorts, StoppingKubePorts } from "../../ports/stopping";
+import { refuseDependents } from "./dependents";
 import { proveNeverFormed, proveNoVote, proveRestoring } from "./no-vote";
 import { handOver, proveDrain, proveRestart } from "./quorum";
 import { LEADS, overridesBudget, type Stop, type StopProblem } from "./reasons";
@@ -10,6 +11,7 @@ import { LEADS, overridesBudget, type Stop, type StopProblem } from "./reasons";
  * what the reason requires. Otherwise it returns the reason to wait.
  */
 export async function stopMember(cluster: Cluster, stop: Stop): Promise<{ done: "stopped" | "leads" } | string> {
+  await refuseDependents(cluster, stop);
   const rejection = await unshared(cluster.ports, () => prove(cluster, stop));
   if (rejection !== LEADS) return rejection ?? (await act(cluster, stop)) ?? { done: "stopped" };
   return "journal" in stop && stop.journal ? handOver(cluster, stop, stop.journal) : { done: "leads" };

@@ -7,6 +7,7 @@ import { whyNoNextPod, whyNoSpace } from "../../scheduling";
 import { assertGivenSecrets } from "../../sources";
 import { checkApplications, checkKeptKeys, mentionPause, warnOfEndingCa } from "../../tls";
 import { checkCertificates } from "./certificates";
+import { checkDependents } from "./dependents";
 import { assertDiskSpace, checkDiskSpace } from "./disk-space";
 import { findDeleted, findDrift, findOldSnapshot } from "./drift";
 import * as hosts from "./hosts";
@@ -77,6 +78,7 @@ export const CHECKS: Row[] = [
   everywhere(mentionFreeSpace, "second half planned"),
   onHosts(hosts.mentionOutage, "hosts planned"),
   onHosts(hosts.checkGatewayUser, "hosts planned"),
+  onHosts(checkDependents, "hosts planned"),
   onHosts(hosts.checkUnits, "hosts planned"),
 
   onKubernetes(findDeleted, "status"),

@@ -24,6 +24,9 @@ jest.mock("../../../../engine/adapters/hosts/revocation-scripts", () =>
 jest.mock("../../../../engine/adapters/hosts/data-scripts", () =>
   mockScripts("../../../../engine/adapters/hosts/data-scripts"),
 );
+jest.mock("../../../../engine/adapters/hosts/dependent-scripts", () =>
+  mockScripts("../../../../engine/adapters/hosts/dependent-scripts"),
+);
 
 /** The access to a simulated host is the connection itself. */
 jest.mock("../../../../engine/adapters/hosts/ssh", () => ({

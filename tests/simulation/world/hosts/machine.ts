@@ -20,6 +20,8 @@ import type { HostsWorld } from "./world";
 /** Hash of a member whose service file somebody has edited, as the adapter for hosts names it. */
 const EDITED = "edited";
 
+const REQUIRED = "Id=etcd.service\nRequiredBy=patroni.service\n\nId=patroni.service\nActiveState=active\n";
+
 /** What the engine does on one host; see `engine/adapters/hosts/scripts.ts`. */
 export type Command = [name: string, ...args: unknown[]] | string;
 
@@ -61,6 +63,10 @@ export class Machine {
   private previous: string | undefined;
   /** What the trial of a unit prints. */
   unitFault = "";
+  /** Whether a running unit requires the member's. */
+  isRequired = false;
+  /** How often systemd has stopped that unit along with the member. */
+  disturbances = 0;
   /** Nobody can log in before. */
   awayUntil = 0;
   /** No file can be written before. */
@@ -105,6 +111,7 @@ export class Machine {
     // Simulated members log only to the journal.
     logFile: () => "",
     unitCheck: () => this.unitFault,
+    dependents: () => ({ units: this.isRequired ? REQUIRED : "" }),
     putBack: () => this.putBack(),
     readFolder: (path: string) => this.folder(path),
     readRevocations: () => this.folder(this.layout.revocations),
@@ -137,13 +144,19 @@ export class Machine {
   private putBack(): void {
     this.noteServing();
     if (this.previous === undefined) return;
+    this.stopDependent();
     this.write([{ path: this.layout.unit, content: this.previous } as HostFile]);
     this.previous = undefined;
     if (this.pod!.ready) this.evicting(this.name);
     this.world.restart(this.pod!);
   }
 
+  private stopDependent(): void {
+    if (this.isRequired && this.pod) this.disturbances += 1;
+  }
+
   private retire(): void {
+    this.stopDependent();
     this.previous = undefined;
     this.files.delete(this.layout.unit);
     this.world.uninstall(this);
@@ -230,6 +243,7 @@ export class Machine {
     const now = unit === undefined ? "absent" : hash === hashOf(next) && unit !== next ? EDITED : hash;
     if (now !== expected) return "gone";
     if (next === "") throw new Failure("other", `${this.name}: cannot open ${layout.nextUnit}: No such file`);
+    this.stopDependent();
     const served = pod?.ready && pod.phase === "running";
     this.write([{ path: layout.unit, content: next } as HostFile]);
     if (served) this.previous = unit;

@@ -79,6 +79,7 @@ export class Still {
   }
 
   unitFaults = [];
+  dependents = [];
 
   onHosts() {
     const members = this.pods.map(({ name, ordinal }) => ({ name, address: `10.0.0.${ordinal}` }));
@@ -159,6 +160,8 @@ export class Still {
       hosts: {
         survey: () => this.facts,
         unitFaults: () => this.unitFaults,
+        dependents: () => this.dependents,
+        previousDependents: () => this.dependents,
         ...this.recording("putBack", "retire", "uninstall", "release", "wipe"),
       },
       ledger: { read: () => ({ text: JSON.stringify(this.ledger) }) },

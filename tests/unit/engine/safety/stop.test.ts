@@ -308,6 +308,13 @@ describe("a restart", () => {
     expect(still.deeds).toEqual([["putBack", "db-2"]]);
   });
 
+  test.each(["rolling-restart", "put-back", "rollback"])("on hosts reaches no other unit in a %s", async (reason) => {
+    const dependents = [{ unit: "db.target", setting: "BindsTo", on: "etcd.service", running: ["patroni.service"] }];
+    const still = Object.assign(new Still().onHosts(), { dependents });
+    await expect(stop(still, reason)).rejects.toThrow(/hosts\[db-2\].*would stop patroni.service.*cat db.target/);
+    expect(still.deeds).toEqual([]);
+  });
+
   test("on hosts needs that unit for a member that runs, even if it is not ready, but not for one that is down", async () => {
     const unitFaults = ["a", "b"].map((file) => ({ rule: `lacks ${file}`, fix: "Add it" }));
     const still = Object.assign(new Still().onHosts().edit(2, { ready: false }), { unitFaults });
@@ -400,6 +407,14 @@ describe.each(["learner", "removed"])("the reason %s", (reason) => {
     await keeps(still, stopMember(still.cluster, request), "db-2 has a vote");
     still.members[2].isLearner = true;
     expect([await stopMember(still.cluster, request), still.deeds]).toEqual([STOPPED, [deed]]);
+  });
+
+  test.each([{ units: ["db-2"] }, { dropped, owner: "me" }])("reaches no other unit on hosts: %j", async (target) => {
+    const dependents = [{ unit: "db.service", setting: "Requires", on: "etcd.service", running: ["db.service"] }];
+    const still = Object.assign(new Still().crash(2).onHosts(), { dependents });
+    still.members[2].isLearner = true;
+    await expect(stopMember(still.cluster, { reason, ...target })).rejects.toThrow("would stop db.service");
+    expect(still.deeds).toEqual([]);
   });
 
   test("tells the pods of two workloads apart", async () => {

@@ -5,21 +5,27 @@ import { DeadlineError, FatalError, failedStep, type HostsCluster, observe, watc
 import { tryStop } from "../members";
 import type { PlanStep } from "../plan";
 import { isFailure, type LivePod, tolerate } from "../ports";
-import { CannotStart, FailureWatch, isDown, registerCutOff } from "../restarts";
+import { CannotStart, FailureWatch, isDown, registerCutOff, watchAdopted } from "../restarts";
 import { type HostsWork, UNFINISHED } from "./actions";
 import { namesOf } from "./health";
 
 /*
  * A host keeps the unit, the drop-ins and the owners that a restart replaces, until the member has served on the new unit.
  * So a member that does not come back can return to them, even if it has no peers and nobody rendered that unit.
+ * An installer's unit is kept for longer: see `watchAdopted`.
  */
 
 /** Long enough for a member that keeps failing to exit once more. */
 const RUN_MS = 10_000;
 
-/** Whether the member has not served on its new unit yet. */
-function isOnTrial({ hasPrevious, ready }: LivePod): boolean {
-  return hasPrevious === true && !ready;
+/** Whether the member has not served on its new unit yet, or has crashed since its adoption. */
+function isOnTrial({ hasPrevious, ready, adoption }: LivePod): boolean {
+  return hasPrevious === true && (!ready || adoption === "crashed");
+}
+
+/** A member that crashes after it has begun to serve may be running again at this moment. */
+function isBroken(pod: LivePod): boolean {
+  return isOnTrial(pod) && (isDown(pod) || pod.adoption === "crashed");
 }
 
 /** The members, each as of a moment at which it is down, if it keeps failing on a new unit. */
@@ -27,9 +33,9 @@ async function betweenStarts(cluster: HostsCluster): Promise<LivePod[]> {
   const { clock } = cluster.ports;
   const end = clock.monotonic() + RUN_MS;
   let pods = await cluster.pods();
-  while (pods.some((pod) => isOnTrial(pod) && !isDown(pod)) && clock.monotonic() < end) {
+  while (pods.some((pod) => isOnTrial(pod) && !isBroken(pod)) && clock.monotonic() < end) {
     await clock.sleep(500);
-    const failed = pods.filter((pod) => isOnTrial(pod) && isDown(pod));
+    const failed = pods.filter(isBroken);
     pods = (await cluster.pods()).map((pod) => failed.find(({ name }) => name === pod.name) ?? pod);
   }
   return pods;
@@ -46,9 +52,7 @@ function stepOf({ name }: LivePod): PlanStep {
 
 async function findFailed({ cluster, presence }: HostsWork, previous: EtcdSpec | undefined): Promise<LivePod[]> {
   if (!presence.facts.some(({ hasPrevious }) => hasPrevious)) return [];
-  return (await betweenStarts(cluster)).filter(
-    (pod) => isOnTrial(pod) && isDown(pod) && keepsRelease(cluster.spec, previous, pod),
-  );
+  return (await betweenStarts(cluster)).filter((pod) => isBroken(pod) && keepsRelease(cluster.spec, previous, pod));
 }
 
 /** Brings back the members that a killed update has left down. If there are any, the preview ends here. */
@@ -68,7 +72,11 @@ export const putBackLeftMembers: Action<HostsWork, OperationKind | "done" | unde
 
   async run({ previous, journal }, work) {
     const failed = await findFailed(work, previous);
-    if (failed.length === 0) return undefined;
+    if (failed.length === 0) {
+      // The killed update may not have finished its watch.
+      if (work.presence.facts.some(({ hasPrevious }) => hasPrevious)) await watchAdopted(work.cluster);
+      return undefined;
+    }
     // If the previous unit fails as well, the config may be what repairs the member.
     await putBack(work.cluster, failed).catch((error) => {
       if (!(error instanceof CannotStart)) throw error;
@@ -104,7 +112,8 @@ export async function putBackAfter(
 
 /** A member that runs has failed only if it has read its database, and all its peers are there to serve with. */
 async function hasFailed(cluster: HostsCluster, pod: LivePod, all: LivePod[]): Promise<boolean> {
-  if (!isOnTrial(pod) || !pod.running) return isOnTrial(pod) && isDown(pod);
+  if (isBroken(pod)) return true;
+  if (!isOnTrial(pod) || !pod.running) return false;
   const hasPeers = all.every((other) => other === pod || other.ready);
   return hasPeers && (await cluster.publicStatus(pod).catch(tolerate("no-answer"))) !== undefined;
 }

@@ -86,6 +86,8 @@ export const rescueStranded: Action<HostsWork, OperationKind | undefined> = {
     const { cluster } = work;
     if (rescue.expired.length > 0) await renew(work, rescue);
     await restartAll(cluster, rescue, running.journal);
+    // Their previous units would bring back the certificates that have expired.
+    await cluster.ports.hosts.forgetPrevious(rescue.expired.map(({ name }) => name));
     const { cluster: serving, pods } = await observe(cluster);
     await assertAuthentication(serving, pods);
     running.forget();

@@ -95,8 +95,10 @@ export interface LivePod {
   stranded?: "expired" | "overwritten";
   /** Only on hosts, before an adoption: the CAs that the client port trusts, PEM. The peer port may trust others. */
   clientCas?: string;
-  /** Only on hosts: whether the member has never served on its unit, and the host can put back the one before. */
+  /** Only on hosts: whether the host can put back the unit that the member had before. */
   hasPrevious?: true;
+  /** Only on hosts, until the member's adoption is final. `crashed`: systemd has had to restart it since. */
+  adoption?: "watched" | "crashed";
   /** Whether the member's first process is running and has never been ready. */
   starting?: true;
   /** Only in a preview, after a planned restart: the annotations of the pod that is still running and answers calls. */

@@ -1,3 +1,4 @@
+export { watchAdopted } from "./adopted";
 export { afterRestarts } from "./after-restarts";
 export { allSteps } from "./all-steps";
 export { FailureWatch, isDown, isFailing, isStuck } from "./down";

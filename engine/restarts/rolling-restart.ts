@@ -1,5 +1,5 @@
 import { type FailureCode, peerUrl, type Scheme } from "../../config";
-import { type KubeObject, peerScheme } from "../../manifests";
+import { FOREIGN_TEMPLATE, type KubeObject, peerScheme } from "../../manifests";
 import { awaitTemplate, type Cluster, early, FatalError, type Journal, watchingMemberProgress } from "../cluster";
 import { keepsVolume } from "../data";
 import {
@@ -20,6 +20,7 @@ import {
 import { displayText, type MoveLeader, type RestartAction } from "../plan";
 import { type LivePod, tolerate } from "../ports";
 import { awaitPodObjects } from "../scheduling";
+import { watchAdopted } from "./adopted";
 import { decide, isFullyHealthy, type RestartObservation, type Wait } from "./decide";
 import { isDown } from "./down";
 import { FollowedTemplate } from "./followed-template";
@@ -53,6 +54,8 @@ export class RollingRestarter {
   private greeted: string | undefined;
   /** The member whose new pod is ready. Its restart is complete when the whole cluster is healthy. */
   private restarted: { member: string; startedAt: number } | undefined;
+  /** Whether the last restart has taken a member off an installer's unit. */
+  private hasAdopted = false;
 
   constructor(
     private readonly cluster: Cluster,
@@ -81,6 +84,11 @@ export class RollingRestarter {
         () => this.nextTurn(),
         watchingMemberProgress(cluster),
       );
+      if (this.hasAdopted) {
+        this.hasAdopted = false;
+        await watchAdopted(cluster);
+        continue;
+      }
       if (!turn) return;
       this.last = turn.step;
       await this.perform(turn);
@@ -274,6 +282,7 @@ export class RollingRestarter {
       return this.handleFailingPods(now, true);
     });
     this.restarted = { member, startedAt };
+    this.hasAdopted = pod?.revision === FOREIGN_TEMPLATE;
   }
 
   /** Uses the time in which a member starts: connects to it, and begins to read the connections between the members. */

@@ -44,6 +44,8 @@ export interface HostLayout {
   nextDropIn: string;
   /** Directory with what the last restart has replaced. It exists until the member has served on its new unit. */
   previous: string;
+  /** The same for an adoption. It is kept while the member serves, until the adoption is final. */
+  unadopted: string;
   /** The paths of the certificates that the host had before adoption. */
   formerFiles: string;
   /** The start of the paths of the files with which a user confirms that an application has been restarted. */
@@ -79,6 +81,7 @@ export function layoutOf({ configDir, dataDir, service }: HostsSpec): HostLayout
     adopted: `${state}/adopted.conf`,
     nextDropIn: `${state}/next.conf`,
     previous: `${state}/previous`,
+    unadopted: `${state}/unadopted`,
     formerFiles: `${state}/former-certificates`,
     restarted: `${state}/restarted-`,
     installed: `${state}/installed`,

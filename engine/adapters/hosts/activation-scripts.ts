@@ -45,15 +45,15 @@ function leafFolders(hosts: HostsSpec): { path: string; owner: string }[] {
 
 /** Keeps what the activation replaces. A member that is down keeps the record of the unit that has last served. */
 function keepPrevious(hosts: HostsSpec): string[] {
-  const { previous, dropIns } = layoutOf(hosts);
-  const [done, part] = [quote(previous), quote(`${previous}.new`)];
+  const { previous, unadopted, installed, dropIns } = layoutOf(hosts);
+  const [both, part] = [`${quote(previous)} ${quote(unadopted)}`, quote(`${previous}.new`)];
   const member = quote(`${hosts.dataDir}/member/.`);
   const folders = leafFolders(hosts).map(({ path }) => quote(path));
   return [
     "serves=",
-    `case $now:$(shown ActiveState) in absent:* | ${ANY_FOREIGN}:*) rm -rf ${done} ;; process-* | *:active) serves=yes ;; esac`,
+    `case $now:$(shown ActiveState) in absent:* | ${ANY_FOREIGN}:*) rm -rf ${both} ;; process-* | *:active) serves=yes ;; esac`,
     'if [ "$serves" = yes ]; then',
-    `  rm -rf ${done} ${part}; mkdir ${part}`,
+    `  rm -rf ${both} ${part}; mkdir ${part}`,
     ...replacedFiles(hosts)
       .map(quote)
       .map((path, index) => `  if [ -e ${path} ] || [ -L ${path} ]; then cp -a ${path} ${part}/${index}; fi`),
@@ -63,7 +63,8 @@ function keepPrevious(hosts: HostsSpec): string[] {
     `    if moves; then find ${quote(`${hosts.dataDir}/.`)} -maxdepth 0 -printf '%U:%G %p\\n'; find ${member} -printf '%U:%G %p\\n'; fi`,
     `    find ${folders.join(" ")} -printf '%U:%G %p\\n'`,
     `  } >${part}/owners 2>/dev/null || true`,
-    `  mv -T ${part} ${done}`,
+    `  case $now in process-*) [ -e ${quote(installed)} ] || mv -T ${part} ${quote(unadopted)} ;; esac`,
+    `  if [ -d ${part} ]; then mv -T ${part} ${quote(previous)}; fi`,
     "fi",
   ];
 }
@@ -109,7 +110,7 @@ function readHash(hosts: HostsSpec, expected: string): string[] {
  * - `process-ID` or `foreign`: somebody else wrote the unit file.
  */
 export function activateScript(hosts: HostsSpec, expected: string): string {
-  const { adopted, dropIns, installed, nextDropIn, nextUnit, replaced, unit } = layoutOf(hosts);
+  const { adopted, dropIns, installed, nextDropIn, nextUnit, replaced, unadopted, unit } = layoutOf(hosts);
   const own = ownDropIns(hosts);
   const service = quote(`${hosts.service}.service`);
   const [data, member] = [quote(`${hosts.dataDir}/.`), quote(`${hosts.dataDir}/member/.`)];
@@ -147,6 +148,8 @@ export function activateScript(hosts: HostsSpec, expected: string): string {
     ...leafFolders(hosts).map(
       ({ path, owner }) => `if [ -d ${quote(path)} ]; then chown -R ${quote(owner)} ${quote(path)}; fi`,
     ),
+    // Only the crashes on the new unit count.
+    `if [ -d ${quote(unadopted)} ]; then systemctl reset-failed ${service} 2>/dev/null || true; fi`,
     // Run these two back to back. Otherwise systemd could start a failed member from the new file, only for the restart
     // to stop it.
     "systemctl daemon-reload",
@@ -155,15 +158,16 @@ export function activateScript(hosts: HostsSpec, expected: string): string {
   ]);
 }
 
-/** Undoes the last activation, unless the member has served since. It can run again if it was interrupted. */
+/** Undoes the last activation, unless it has become final. It can run again if it was interrupted. */
 export function putBackScript(hosts: HostsSpec): string {
-  const { previous, dropIns, unit } = layoutOf(hosts);
-  const [kept, service] = [quote(previous), quote(`${hosts.service}.service`)];
+  const { previous, unadopted, dropIns, unit } = layoutOf(hosts);
+  const [kept, service] = ['"$kept"', quote(`${hosts.service}.service`)];
   const member = quote(`${hosts.dataDir}/member/.`);
   const restore = (path: string, index: number): string =>
     `if [ -e ${kept}/${index} ] || [ -L ${kept}/${index} ]; then cp -aT ${kept}/${index} ${path}.previous; mv -fT ${path}.previous ${path}; else rm -f ${path}; fi`;
   return shellScript([
     isOwn(unit),
+    `kept=${quote(unadopted)}; [ -d ${kept} ] || kept=${quote(previous)}`,
     `if [ ! -d ${kept} ] || ! own; then return 0; fi`,
     `systemctl stop ${service}`,
     // The member has become ready after all.

@@ -74,8 +74,10 @@ export interface HostState {
   /** The marker for kept data; empty if there is none. */
   kept: string;
   hasLease: boolean;
-  /** Whether the member has not served on its unit yet, and the host has kept the one before. */
+  /** Whether the host has kept the unit that the member had before. */
   hasPrevious: boolean;
+  /** Whether that unit is an installer's. */
+  isNewlyAdopted: boolean;
   /** See `HostFacts`. */
   mounts: string[];
   place: UnitPlace;
@@ -115,7 +117,8 @@ export function readState(hosts: HostsSpec, sections: Record<string, string>): H
     foreign: TEMPLATE_HASH in installed ? undefined : foreignUnit(layoutOf(hosts).unit, unit, properties),
     overwritten,
     formerFiles: linesOf(sections.former ?? ""),
-    hasPrevious: Boolean(sections.previous) && TEMPLATE_HASH in written,
+    hasPrevious: Boolean(sections.previous || sections.unadopted) && TEMPLATE_HASH in written,
+    isNewlyAdopted: Boolean(sections.unadopted) && TEMPLATE_HASH in written,
     mounts: linesOf(sections.mounts ?? ""),
     hasPrivateFolder: Boolean(sections.private),
     leaf,

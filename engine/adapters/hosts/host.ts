@@ -174,6 +174,8 @@ export class Host {
       flags: state.overwritten ? undefined : flagsIn(state.installedText),
       ...nameIn(leaf, this.name),
       ...(state.hasPrevious && { hasPrevious: true }),
+      // The previous unit cannot help a member that has lost its data.
+      ...(state.isNewlyAdopted && { adoption: Number(service.NRestarts) > 0 && state.logHead ? "crashed" : "watched" }),
       ...(freeBytes !== undefined && { freeBytes }),
       trouble: running === undefined ? this.#trouble(service, log) : undefined,
       ...(running ? { running: true } : log.trim() && { exit: exitOf(state) }),

@@ -1,6 +1,6 @@
 import { basename, dirname } from "node:path/posix";
 import type { HostsAccess, HostsSpec, RuleAndFix } from "../../../config";
-import { type Bootstrap, bootstrapFile, OWNER, quote, rootFile, trustFiles } from "../../../manifests";
+import { type Bootstrap, bootstrapFile, layoutOf, OWNER, quote, rootFile, trustFiles } from "../../../manifests";
 import type {
   AdoptionProblem,
   DependentUnit,
@@ -89,7 +89,8 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
   }
 
   forgetPrevious(names: string[]): Promise<void> {
-    return this.#on(names, (host) => host.ssh.run(removeScript([host.layout().previous])));
+    const { previous, unadopted } = layoutOf(this.#spec);
+    return this.#on(names, ({ ssh }) => ssh.run(removeScript([previous, unadopted])));
   }
 
   async unitFaults(name: string, unit?: string): Promise<RuleAndFix[]> {

@@ -63,6 +63,7 @@ export function inspectScript(hosts: HostsSpec): string {
     staging,
     state,
     tls,
+    unadopted,
     unit,
   } = layoutOf(hosts);
   const service = quote(`${hosts.service}.service`);
@@ -73,7 +74,7 @@ export function inspectScript(hosts: HostsSpec): string {
     ...RUNNING,
     ...PROGRAM,
     "section service",
-    `systemctl show ${service} --property=ActiveState,SubState,Result,ExecMainStatus,MainPID,Job,LoadState,FragmentPath`,
+    `systemctl show ${service} --property=ActiveState,SubState,Result,ExecMainStatus,MainPID,NRestarts,Job,LoadState,FragmentPath`,
     "section process",
     `running ${service} | grep "^PULUMI_ETCD_" || true`,
     "section binary",
@@ -87,6 +88,8 @@ export function inspectScript(hosts: HostsSpec): string {
     `ls ${quote(installed)} ${quote(replaced)} 2>/dev/null || true`,
     "section previous",
     `if [ -d ${quote(previous)} ] && ! cmp -s ${quote(`${previous}/0`)} ${quote(unit)}; then echo kept; fi`,
+    "section unadopted",
+    `ls -d ${quote(unadopted)} 2>/dev/null || true`,
     "section mounts",
     `member=$(readlink -m ${quote(hosts.dataDir)})/member`,
     `cut -d" " -f5 /proc/self/mountinfo | while read -r path; do case $path in "$member" | "$member"/*) echo "$path" ;; esac; done`,
@@ -291,14 +294,14 @@ export function removeSchedule(hosts: HostsSpec): string[] {
 /** A service that somebody else set up keeps running if it has not been adopted yet. */
 export function removeServices(hosts: HostsSpec): string[] {
   const service = `${hosts.service}.service`;
-  const { dropIns, previous } = layoutOf(hosts);
+  const { dropIns, previous, unadopted } = layoutOf(hosts);
   return [
     ...RUNNING,
     isOwn(layoutOf(hosts).unit),
     `if own || running ${quote(service)} | grep -q "^PULUMI_ETCD_"; then`,
     ...removeUnit(foundingService(hosts)),
     ...removeUnit(service),
-    `  rm -rf ${ownDropIns(hosts).paths} ${quote(previous)}`,
+    `  rm -rf ${ownDropIns(hosts).paths} ${quote(previous)} ${quote(unadopted)}`,
     `  rmdir ${dropIns} 2>/dev/null || true`,
     "fi",
     "systemctl daemon-reload",

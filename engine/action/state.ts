@@ -74,6 +74,8 @@ export interface UpdateRequest extends OwnerClaim {
   planned?: OperationKind | undefined;
   /** Only in an update: whether its preview found that the cluster never formed and will be recreated. */
   startsOver?: boolean | undefined;
+  /** Only in an update: the workloads whose restart for another reason comes late enough to renew their tokens. */
+  tokens?: { served: string[]; byPassword: string[] } | undefined;
   /**
    * Identifies the process that runs the update, for example by host and process ID. Only one holder at a time may
    * update a cluster. If absent, no concurrent update is possible, so no Lease is taken.

@@ -12,11 +12,19 @@ export function restartStep({ application }: { application: Declared }): PlanSte
   return { kind: "restart-application", application: application.ref };
 }
 
-/** Has the workload's controller replace its pods, as `kubectl rollout restart` does, and waits until it is done. */
-export async function restartApplication(cluster: KubeCluster, restart: Restart, caChanges: CaChanges): Promise<void> {
+/**
+ * Has the workload's controller replace its pods, as `kubectl rollout restart` does, and waits until it is done. Returns
+ * false if the update continues without that. `annotations` are for other purposes that the same restart serves.
+ */
+export async function restartApplication(
+  cluster: KubeCluster,
+  restart: Restart,
+  caChanges: CaChanges,
+  annotations: Record<string, string> = {},
+): Promise<boolean> {
   const { spec } = cluster;
   const { application, files } = restart;
-  const stamp = { [stampName(spec)]: stampText(files.stamp) };
+  const stamp = { ...annotations, [stampName(spec)]: stampText(files.stamp) };
   await annotateTemplate(cluster, application, stamp, `pulumi-etcd-restart-${spec.name}`);
   try {
     await awaitNewPods(cluster, application, {
@@ -24,11 +32,13 @@ export async function restartApplication(cluster: KubeCluster, restart: Restart,
       has: "the old files",
       outdated: (pods) => outdatedPods(spec, pods, files, caChanges.changesCa),
     });
+    return true;
   } catch (error) {
     const { message } = overdue(error);
     if (!(await canGoOn(cluster, restart, caChanges)))
       throw new FatalError("ETCD_CLIENT_RESTART_FAILED", `${message}. ${wayOn(cluster, restart)}`);
     cluster.ports.report.warn?.(`${message}. Its last rollout had not finished either, so the update continues`);
+    return false;
   }
 }
 

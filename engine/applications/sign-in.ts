@@ -1,28 +1,50 @@
-import { keyName, leafPath } from "../../config";
+import { type EtcdSpec, keyName, leafPath } from "../../config";
 import { FatalError, type KubeCluster, overdue } from "../cluster";
 import { annotateTemplate, awaitNewPods } from "./restart";
-import { type Application, notRolledOut } from "./workloads";
+import { type Application, type ApplicationPod, notRolledOut, readApplications } from "./workloads";
 
 /** Prefix of a pod template annotation. The cluster name follows. */
 const TOKENS = "pulumi-etcd/tokens-";
 
-/** Replaces a workload's pods so that they get new tokens. A call with the same `since` resumes the same restart. */
-export async function restartToSignIn(cluster: KubeCluster, application: Application, since: string): Promise<void> {
+/** The annotation of the pods that were created after an update had invalidated their workload's tokens. */
+export function signInStamp({ name }: EtcdSpec, since: string): Record<string, string> {
+  return { [`${TOKENS}${name}`]: since };
+}
+
+export function isSignInBegun(spec: EtcdSpec, { object }: Application, since: string): boolean {
+  return isStamped(spec, object.spec.template.metadata ?? {}, since);
+}
+
+/** Whether the restart for `since` has left no old pod. */
+export function hasNewTokens(spec: EtcdSpec, application: Application, since: string): boolean {
+  return isSignInBegun(spec, application, since) && application.pods.every((pod) => isStamped(spec, pod, since));
+}
+
+function isStamped({ name }: EtcdSpec, { annotations }: Partial<Pick<ApplicationPod, "annotations">>, since: string) {
+  return annotations?.[`${TOKENS}${name}`] === since;
+}
+
+/**
+ * Replaces a workload's pods so that they get new tokens. A call with the same `since` resumes the same restart. Returns
+ * false if the update continues although old pods are left.
+ */
+export async function restartToSignIn(cluster: KubeCluster, application: Application, since: string): Promise<boolean> {
   const { ports, spec } = cluster;
-  const name = `${TOKENS}${spec.name}`;
-  await annotateTemplate(cluster, application, { [name]: since }, `pulumi-etcd-tokens-${spec.name}`);
+  await annotateTemplate(cluster, application, signInStamp(spec, since), `pulumi-etcd-tokens-${spec.name}`);
   try {
     await awaitNewPods(cluster, application, {
       gets: "a new token",
       has: "its old token",
-      outdated: (pods) => pods.filter(({ annotations }) => annotations[name] !== since),
+      outdated: (pods) => pods.filter((pod) => !isStamped(spec, pod, since)),
     });
+    return true;
   } catch (error) {
     const { message } = overdue(error);
-    // Only warn, or a fix in the same program, which is applied after the cluster's update, would never reach it.
-    if (notRolledOut(application))
-      return ports.report.warn?.(`${message}. It was not available before either, so the update continues`);
     const fix = `Repair the application, then repeat the update. To continue without it, remove it from ${keyName(leafPath(application.alias))}.restart`;
-    throw new FatalError("ETCD_CLIENT_RESTART_FAILED", `${message}. ${fix}`);
+    if (!notRolledOut(application)) throw new FatalError("ETCD_CLIENT_RESTART_FAILED", `${message}. ${fix}`);
+    // Only warn, or a fix in the same program, which is applied after the cluster's update, would never reach it.
+    ports.report.warn?.(`${message}. It was not available before either, so the update continues. ${fix}`);
+    const [now] = await cluster.retry(`${application.ref} to be read`, () => readApplications(cluster, [application]));
+    return !now || hasNewTokens(spec, now, since);
   }
 }

@@ -19,7 +19,7 @@ import { refuse } from "../cluster";
 import type { PlanStep } from "../plan";
 import type { KubePorts } from "../ports";
 import { comingWrite, type Write } from "../sources";
-import { accountStep, changeAccount, endingWatches, newPasswords } from "../users";
+import { accountStep, changeAccount, endingWatches, newPasswords, readSignInStamp } from "../users";
 import { casNotIn, type Trust } from "../x509";
 import { lackingSecrets, repairCaFiles } from "./ca-files";
 import { caReaders, judgeCaReaders } from "./ca-readers";
@@ -81,7 +81,7 @@ export const restartApplications: KubeAction<Trust | undefined> = {
   },
 
   async run(running, finalCas) {
-    const { cluster, journal } = running;
+    const { cluster, journal, request } = running;
     if (declaredWorkloads(cluster.spec).length === 0) return;
     const { observation, bundle } = await running.look();
     const { caChanges, due } = await cluster.retry("the applications to be read", async () => {
@@ -92,14 +92,17 @@ export const restartApplications: KubeAction<Trust | undefined> = {
       );
       return { caChanges, due: found.filter((each) => each !== undefined).filter(isActedOn) };
     });
+    const { served = [], byPassword = [] } = request.tokens ?? {};
     // One at a time, so that certificates that break one application do not reach all of them.
     for (const restart of due) {
       for (const change of await newPasswords(observation, restart.application)) {
         await endingWatches(cluster, () => changeAccount(observation, change));
         journal.note(accountStep(change), "CertificateSynced");
       }
-      await restartApplication(cluster, restart, caChanges);
-      journal.note(restartStep(restart), "CertificateSynced");
+      const { ref } = restart.application;
+      const signIn = served.includes(ref) && !byPassword.includes(ref) ? await readSignInStamp(cluster, ref) : {};
+      if (await restartApplication(cluster, restart, caChanges, signIn))
+        journal.note(restartStep(restart), "CertificateSynced");
       running.forget();
     }
   },
@@ -112,7 +115,8 @@ async function predictRestarts(planning: Planning<KubePorts>, finalCas: Trust | 
   const [{ observation }, { bundle }] = await Promise.all([planning.live(), planning.look()]);
   const staying = (finalCas ?? bundle)?.pem ?? "";
   const steps = planning.partsOf(reissueCertificates).flatMap((part) => part.steps ?? []);
-  const writeOf = (leaf: LeafSpec): Promise<Write> => comingWrite(cluster, leaf, { steps, leaves: request.leaves });
+  const writeOf = (leaf: LeafSpec): Promise<Write> =>
+    comingWrite(cluster, leaf, { steps, leaves: request.leaves, previous: planning.previous });
   const isReissued = (await writeOf(certificateOf(cluster.spec.tls, "server")!)) === "certificate";
   const found = await readCaChanges(observation, { bundle: bundle?.pem ?? "", finalCas: staying }, isReissued);
   const changesCa = found.changesCa || planning.did(copyOldServerCert);

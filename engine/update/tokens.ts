@@ -1,11 +1,12 @@
 import { maintainsUsers } from "../../config";
 import type { KubeAction, Planning } from "../action";
 import { hasKubernetes, isOnKubernetes, Refusal } from "../cluster";
+import { removeAccess } from "../operations/remove-access";
 import type { Lockout, PlanStep } from "../plan";
 import { expected } from "../ports";
 import {
   findTokenLoss,
-  forgetStaleTokens,
+  forgetRenewed,
   planAccounts,
   readStaleTokens,
   renewTokens,
@@ -19,8 +20,10 @@ export interface TokenWork {
   hit: string[];
   /** Workloads that restart after the last step. Any whose token a user change would invalidate again wait for it. */
   restart: string[];
-  /** Workloads that already restart late enough, to load new certificates. */
+  /** Workloads that the plan already restarts late enough, to load new certificates or a new password. */
   served: string[];
+  /** Those of them whose last restart is for a password. */
+  byPassword: string[];
 }
 
 interface TokenPlan {
@@ -40,10 +43,12 @@ export async function planTokens(planning: Planning, later: PlanStep[] = []): Pr
   const hit = [...new Set(steps.flatMap(hitBy))];
   const waiting = later.flatMap(hitBy);
   const stale = [...new Set([...earlier, ...hit])].filter((ref) => !waiting.includes(ref)).sort();
-  const isServed = (ref: string): boolean =>
-    steps.findLastIndex((step) => step.kind === "restart-application" && step.application === ref) >
-    steps.findLastIndex((step) => hitBy(step).includes(ref));
-  return { lockout, work: { hit, restart: stale.filter((ref) => !isServed(ref)), served: stale.filter(isServed) } };
+  const lastRestart = (ref: string): number =>
+    steps.findLastIndex((step) => step.kind === "restart-application" && step.application === ref);
+  const served = stale.filter((ref) => lastRestart(ref) > steps.findLastIndex((step) => hitBy(step).includes(ref)));
+  const removals = planning.partsOf(removeAccess).flatMap((part) => part.steps ?? []);
+  const byPassword = served.filter((ref) => removals.includes(steps[lastRestart(ref)]!));
+  return { lockout, work: { hit, restart: stale.filter((ref) => !served.includes(ref)), served, byPassword } };
 }
 
 /** The steps that the Authentication resource will take after the plan so far. That resource reports its own problems. */
@@ -74,8 +79,9 @@ export const restartForTokens: KubeAction<TokenWork> = {
   plan: async (_, { restart }) => ({ steps: restart.map(signInStep) }),
 
   async run({ cluster, journal }, { restart, served }) {
-    await forgetStaleTokens(cluster, served);
-    await renewTokens(cluster, restart, (step) => journal.note(step, "UpdateDatabase"));
+    // A restart that was planned for another reason may have turned out to be unnecessary.
+    const left = await forgetRenewed(cluster, served);
+    await renewTokens(cluster, [...left, ...restart], (step) => journal.note(step, "UpdateDatabase"));
   },
 };
 

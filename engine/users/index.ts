@@ -10,6 +10,14 @@ export { assertUsersCanSignIn } from "./passwordless";
 export { changeAccount, newPasswords, readersOf, restartForPassword } from "./passwords";
 export { findRemovals, type Moment, readsLess } from "./removals";
 export { restoreAccounts } from "./restored";
-export { forgetStaleTokens, noteStaleTokens, readStaleTokens, renewTokens, signInStep } from "./stale-tokens";
+export {
+  forgetRenewed,
+  forgetStaleTokens,
+  noteStaleTokens,
+  readSignInStamp,
+  readStaleTokens,
+  renewTokens,
+  signInStep,
+} from "./stale-tokens";
 export { accountStep, qualifiedSteps, stepsAfter } from "./steps";
 export { findTokenLoss } from "./token-loss";

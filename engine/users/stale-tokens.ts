@@ -1,12 +1,12 @@
-import { declaredWorkloads, restartToSignIn } from "../applications";
+import { type Application, declaredWorkloads, hasNewTokens, restartToSignIn, signInStamp } from "../applications";
 import type { KubeCluster } from "../cluster";
 import type { PlanStep } from "../plan";
 import { changeLedger, readLedger } from "../requests";
 import { readRestartable } from "./token-holders";
 
 /*
- * Workloads whose tokens an update invalidates are recorded in the ledger beforehand, and removed once they have
- * restarted. If the update is killed in between, nothing in a member or a pod would tell the next update about them.
+ * Workloads whose tokens an update invalidates are recorded in the ledger beforehand, and removed once their pods show
+ * the restart. If the update is killed in between, nothing in a member or a pod would tell the next update about them.
  */
 
 export function signInStep(application: string): PlanStep {
@@ -35,16 +35,41 @@ export async function forgetStaleTokens(cluster: KubeCluster, refs: string[]): P
   });
 }
 
+/** The annotation with which another restart of a workload also counts as the one that the ledger asks for. */
+export async function readSignInStamp(cluster: KubeCluster, ref: string): Promise<Record<string, string>> {
+  const stale = await readStale(cluster, ref);
+  return stale ? signInStamp(cluster.spec, stale.since) : {};
+}
+
+/** Removes those of these workloads from the ledger that have restarted, and returns the others. */
+export async function forgetRenewed(cluster: KubeCluster, refs: string[]): Promise<string[]> {
+  const found = await Promise.all(refs.map((ref) => readStale(cluster, ref)));
+  const isRenewed = (stale: Stale | undefined) => stale && hasNewTokens(cluster.spec, stale.application, stale.since);
+  const renewed = refs.filter((_, index) => isRenewed(found[index]));
+  await forgetStaleTokens(cluster, renewed);
+  return refs.filter((ref) => !renewed.includes(ref));
+}
+
 /** Restarts these workloads from the ledger, one at a time. */
 export async function renewTokens(cluster: KubeCluster, refs: string[], done: (step: PlanStep) => void): Promise<void> {
   for (const ref of refs) {
-    const [{ staleTokens }, applications] = await cluster.retry(`${ref} to be read`, () =>
-      Promise.all([readLedger(cluster, undefined), readRestartable(cluster)]),
-    );
-    const [since, application] = [staleTokens?.[ref], applications.find((each) => each.ref === ref)];
-    if (!since || !application) continue;
-    await restartToSignIn(cluster, application, since);
+    const stale = await readStale(cluster, ref);
+    if (!stale || !(await restartToSignIn(cluster, stale.application, stale.since))) continue;
     await forgetStaleTokens(cluster, [ref]);
     done(signInStep(ref));
   }
+}
+
+interface Stale {
+  application: Application;
+  since: string;
+}
+
+/** Undefined if the workload is not in the ledger, or cannot be restarted now. */
+export async function readStale(cluster: KubeCluster, ref: string): Promise<Stale | undefined> {
+  const [{ staleTokens }, applications] = await cluster.retry(`${ref} to be read`, () =>
+    Promise.all([readLedger(cluster, undefined), readRestartable(cluster)]),
+  );
+  const [since, application] = [staleTokens?.[ref], applications.find((each) => each.ref === ref)];
+  return since && application ? { application, since } : undefined;
 }

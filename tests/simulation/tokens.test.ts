@@ -210,9 +210,15 @@ test("a workload that cannot roll stops no update", async () => {
 
 test("a workload that does not come back fails one update, and not the next, which may bring its fix", async () => {
   const story = await PasswordStory.begin();
+  const [before, stalePods] = [story.application("app").restarts, watchTokens(story)];
   story.application("app").isBroken = true;
   await expect(story.once(story.spec(RESTART))).rejects.toThrow(/deployment\/app to be available with a new token/);
   expect((await story.once(story.spec(RESTART))).warnings.join()).toContain("so the update continues");
+  // Its old pods are left, so the restart stays due.
+  expect((await previewOf(story, story.spec(RESTART))).planned).toEqual(["restart the application deployment/app"]);
+  story.application("app").mend();
+  await story.once(story.spec(RESTART));
+  expect([story.application("app").restarts - before, stalePods()]).toEqual([1, []]);
   expect((await previewOf(story, story.spec(RESTART))).changed).toEqual([]);
 });
 

@@ -28,7 +28,8 @@ export async function restartWaitingClients(cluster: KubeCluster): Promise<void>
   const journal = new Journal(ports, spec);
   const present = await cluster.retry("the applications to be read", () => readStaleTokens(cluster));
   await renewTokens(cluster, present, (step) => journal.note(step, "UpdateDatabase"));
-  await forgetStaleTokens(cluster, listed(spec));
+  const absent = listed(spec).filter((ref) => !present.includes(ref));
+  await forgetStaleTokens(cluster, absent);
 }
 
 function listed(spec: EtcdSpec): string[] {

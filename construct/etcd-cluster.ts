@@ -2,8 +2,9 @@ import type { Unwrap } from "@pulumi/pulumi";
 import { ApiObject, App, Chart } from "cdk8s";
 import { Construct } from "constructs";
 import type { EtcdClusterArgs } from "../components/arguments/args";
-import { CDK8S_TERMS, describeProblem, withTerms } from "../config";
+import { CDK8S_TERMS, describeProblem, type EtcdSpec, withTerms } from "../config";
 import { forFolder } from "./helm";
+import { refuseRenaming, workloadFile } from "./kustomize";
 import { renderProps } from "./render-props";
 import type { ClusterWarning, MissingObject } from "./types";
 
@@ -54,6 +55,7 @@ export class EtcdCluster extends Construct {
     super(scope, id);
     const { objects, missing, outputs, warnings } = withTerms(CDK8S_TERMS, () => {
       const rendered = renderProps(props ?? {}, Chart.of(this).namespace);
+      refuseRenaming(App.of(this).outdir, (file) => isFileOf(Chart.of(this), rendered.spec, file));
       for (const warning of rendered.toPrint) console.warn(`${this.node.path}: ${describeProblem(warning)}`);
       return rendered;
     });
@@ -69,4 +71,10 @@ export class EtcdCluster extends Construct {
     this.trustBundleName = outputs.trustBundleName;
     this.warnings = warnings;
   }
+}
+
+/** Whether cdk8s writes the workload to this file: one for each chart, which it may number, for the app, or for each object. */
+function isFileOf(chart: Chart, spec: EtcdSpec, file: string): boolean {
+  const names = [chart.node.id, "app", workloadFile(spec)].map((name) => name + App.of(chart).outputFileExtension);
+  return names.includes(file) || names.includes(file.replace(/^\d{4}-/, ""));
 }

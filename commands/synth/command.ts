@@ -1,4 +1,5 @@
 import { describeProblem, STACK_FILE_TERMS, useTerms, withTerms } from "../../config";
+import { refuseRenaming, workloadFile } from "../../construct/kustomize";
 import { renderLocked } from "../../construct/locked-cluster";
 import { stackTerms } from "../../construct/update-command";
 import { exitCodeOf, readOptions, type Streams, UserError } from "../shared";
@@ -43,10 +44,11 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   const { lock, output } = values;
   if (!lock) throw new UserError(lockRequired(stack));
   const source = stackSource(stack, { ...values, lock });
-  const { objects, missing, warnings, notices } = withTerms(stackTerms(stack, lock), () =>
+  const { spec, objects, missing, warnings, notices } = withTerms(stackTerms(stack, lock), () =>
     renderLocked(source, values.new === true),
   );
   if (output === undefined) streams.out(toYaml(objects, missing));
+  else refuseRenaming(output, (file) => file.startsWith(`${workloadFile(spec)}.`));
   const leftovers = output === undefined ? [] : deleteRemoved(writeYaml(output, objects, missing), objects);
   const lines = [
     ...leftovers.map((file) => `${file} is not part of the cluster. If it is from an earlier run, delete it.`),

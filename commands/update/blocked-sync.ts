@@ -3,9 +3,9 @@ import { type KubeCluster, managersOf } from "../../engine/driver";
 import { type Bootstrap, closedMembers, objectKey } from "../../manifests";
 
 /*
- * With sync waves, PostSync hooks or Flux's `wait`, a controller applies no further commit until all members are ready.
- * But a new member becomes ready only when it is promoted, and that must wait for the stage that closes the bootstrap
- * settings.
+ * With sync waves, PostSync hooks or a health check of Flux, a controller may apply no further commit until all members
+ * are ready. But a new member becomes ready only when it is promoted, and that must wait for the stage that closes the
+ * bootstrap settings.
  */
 
 const CONTROLLERS = /^(argocd|kustomize-controller)/;

@@ -7,6 +7,7 @@ import { deleteRemoved, unapplied } from "./applied";
 import { BLOCKED_SYNC, closeAhead, hasUnreadyMember } from "./blocked-sync";
 import type { Operator } from "./ports";
 import { type UpdateRecord, writeRecord } from "./record";
+import { refuseRenamed } from "./renamed";
 import type { Start } from "./start";
 
 /** Each poll renews the Lease, which expires after 15 s. */
@@ -142,6 +143,7 @@ export class Pipeline {
   private async explain(left: string[], waitedMs: number, isDue: boolean): Promise<boolean> {
     const { timeoutMs = Number.POSITIVE_INFINITY, server } = this.operator;
     if (waitedMs < timeoutMs && !isDue) return false;
+    if (left.length > 0) await refuseRenamed(this.ports.kube, this.lock).catch(tolerate("unreached"));
     const isBlocked = left.length > 0 && (await hasUnreadyMember(this.cluster).catch(tolerate("unreached")));
     const applied = `${left.join(", ")} to be applied at ${server}${isBlocked ? `. ${BLOCKED_SYNC}` : ""}`;
     const awaited = left.length > 0 ? applied : "the apply command to end";

@@ -10,6 +10,7 @@ import { adopt, hasUnmarkedData, runs } from "./adoption";
 import { unapplied } from "./applied";
 import type { Operator } from "./ports";
 import { readRecord, type UpdateRecord } from "./record";
+import { refuseRenamed } from "./renamed";
 import { isClaimDeleted, retainedClaim } from "./retained-claim";
 
 /** The starting point of an update. */
@@ -83,6 +84,7 @@ async function compare(
   const file = readFile(operator, source, writesLock);
   const cluster = new Cluster(ports, file?.spec ?? wantedConfig(source, undefined).spec);
   const [live, stored] = await Promise.all([cluster.workload(), readRecord(ports.kube, cluster.spec)]);
+  if (!live && file) await refuseRenamed(ports.kube, file);
   const workload = requireOwnWorkload(cluster, live, operator.server);
   const id = lockIdOf(workload.object) ?? stored?.lock.id;
   if (file && id !== undefined && id !== file.id)

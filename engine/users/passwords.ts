@@ -1,9 +1,8 @@
-import { type Application, isSignInBegun, restartToSignIn } from "../applications";
+import { type Application, restartToSignIn } from "../applications";
 import { CALL_DEADLINE_MS, type KubeCluster, type Observation, ROOT } from "../cluster";
 import { type AccountChange, type KubePorts, tolerate } from "../ports";
 import { unlessMissing } from "./needed";
 import { checkPassword } from "./password-check";
-import { readStale } from "./stale-tokens";
 import { readRestartable } from "./token-holders";
 
 /**
@@ -45,21 +44,7 @@ export async function readersOf(cluster: KubeCluster, changes: AccountChange[]):
   return (await readRestartable(cluster)).filter((each) => each.secrets.some((name) => secrets.includes(name)));
 }
 
-/**
- * Returns whether the pods were replaced. `renewsToken`: whether no later step invalidates their tokens. Otherwise the
- * workload needs another restart.
- */
-export async function restartForPassword(
-  cluster: KubeCluster,
-  application: Application,
-  renewsToken: boolean,
-): Promise<boolean> {
-  const stale = renewsToken ? await readStale(cluster, application.ref) : undefined;
-  // A stamp that the template already has would replace no pod.
-  const since = stale && !isSignInBegun(cluster.spec, stale.application, stale.since) ? stale.since : undefined;
-  return restartToSignIn(
-    cluster,
-    application,
-    since ?? `password ${new Date(cluster.ports.clock.now()).toISOString()}`,
-  );
+/** Leaves the workload's stale token in the ledger, because the rolling restart that follows may invalidate the new one. */
+export function restartForPassword(cluster: KubeCluster, application: Application): Promise<void> {
+  return restartToSignIn(cluster, application, `password ${new Date(cluster.ports.clock.now()).toISOString()}`);
 }

@@ -220,6 +220,7 @@ export class SimulatedKube implements KubePort {
     }
     if (["PersistentVolume", "Event", "NetworkPolicy"].includes(kind)) return [];
     if (kind === "Service") return this.world.old?.services ?? [];
+    if (kind === this.world.spec.workload.kind) return this.world.workload ? [this.world.workload.object] : [];
     if (kind === "StorageClass") return this.world.founding.classes();
     if (kind === "ResourceQuota") return this.world.room.quotas();
     if (kind === "PodDisruptionBudget") return this.world.room.budgets();

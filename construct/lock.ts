@@ -33,9 +33,14 @@ export interface Lock {
 /** An annotation on every object from the lock. It shows that the object was applied, even if the user has patched it. */
 export const LOCKED = "pulumi-etcd/locked";
 
+/** Locks and their objects are never changed in place, and every poll for a stage needs their digests. */
+const digests = new WeakMap<object, string>();
+
 /** Ignores key order, because formatters may sort keys. */
-export function digestOf(value: unknown): string {
-  return hash("sha256", JSON.stringify(sorted(value))).slice(0, 16);
+export function digestOf(value: object): string {
+  const digest = digests.get(value) ?? hash("sha256", JSON.stringify(sorted(value))).slice(0, 16);
+  digests.set(value, digest);
+  return digest;
 }
 
 /**

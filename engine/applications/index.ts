@@ -5,7 +5,7 @@ export { stampOf } from "./loaded";
 export { type ApplicationProblem, findApplicationProblems } from "./problems";
 export { isFinished, type PodSpec, type References, referencesOf } from "./references";
 export { restartApplication, restartStep } from "./restart";
-export { hasNewTokens, isSignInBegun, restartToSignIn, signInStamp } from "./sign-in";
+export { hasNewPassword, hasNewTokens, passwordStamp, restartToSignIn, signInStamp } from "./sign-in";
 export { readOnce, readUndeclared } from "./undeclared";
 export { readVisibleClients, startedWithNewFiles, type VisibleClient } from "./visible";
 export {

@@ -1,7 +1,7 @@
 import { type EtcdSpec, keyName, leafPath } from "../../config";
 import { FatalError, type KubeCluster, overdue } from "../cluster";
 import { annotateTemplate, awaitNewPods } from "./restart";
-import { type Application, type ApplicationPod, notRolledOut, readApplications } from "./workloads";
+import { type Application, notRolledOut, readApplications } from "./workloads";
 
 /** Prefix of a pod template annotation. The cluster name follows. */
 const TOKENS = "pulumi-etcd/tokens-";
@@ -11,17 +11,24 @@ export function signInStamp({ name }: EtcdSpec, since: string): Record<string, s
   return { [`${TOKENS}${name}`]: since };
 }
 
-export function isSignInBegun(spec: EtcdSpec, { object }: Application, since: string): boolean {
-  return isStamped(spec, object.spec.template.metadata ?? {}, since);
+/** The value of that annotation after a restart for a new password. */
+export function passwordStamp(time: string): string {
+  return `password ${time}`;
 }
 
 /** Whether the restart for `since` has left no old pod. */
-export function hasNewTokens(spec: EtcdSpec, application: Application, since: string): boolean {
-  return isSignInBegun(spec, application, since) && application.pods.every((pod) => isStamped(spec, pod, since));
+export function hasNewTokens(spec: EtcdSpec, { object, pods }: Application, since: string): boolean {
+  return [object.spec.template.metadata, ...pods].every((each) => stampOf(spec, each) === since);
 }
 
-function isStamped({ name }: EtcdSpec, { annotations }: Partial<Pick<ApplicationPod, "annotations">>, since: string) {
-  return annotations?.[`${TOKENS}${name}`] === since;
+/** Whether a restart for a new password has begun at `since` or later, and has left no old pod. */
+export function hasNewPassword(spec: EtcdSpec, application: Application, since: string): boolean {
+  const stamp = stampOf(spec, application.object.spec.template.metadata) ?? "";
+  return stamp >= passwordStamp(since) && hasNewTokens(spec, application, stamp);
+}
+
+function stampOf({ name }: EtcdSpec, of: { annotations?: Record<string, string> } | undefined): string | undefined {
+  return of?.annotations?.[`${TOKENS}${name}`];
 }
 
 /**
@@ -35,7 +42,7 @@ export async function restartToSignIn(cluster: KubeCluster, application: Applica
     await awaitNewPods(cluster, application, {
       gets: "a new token",
       has: "its old token",
-      outdated: (pods) => pods.filter((pod) => !isStamped(spec, pod, since)),
+      outdated: (pods) => pods.filter((pod) => stampOf(spec, pod) !== since),
     });
     return true;
   } catch (error) {

@@ -78,9 +78,9 @@ export const restartForTokens: KubeAction<TokenWork> = {
 
   plan: async (_, { restart }) => ({ steps: restart.map(signInStep) }),
 
-  async run({ cluster, journal }, { restart, served }) {
+  async run({ cluster, journal }, { restart, served, byPassword }) {
     // A restart that was planned for another reason may have turned out to be unnecessary.
-    const left = await forgetRenewed(cluster, served);
+    const left = await forgetRenewed(cluster, served, byPassword);
     await renewTokens(cluster, [...left, ...restart], (step) => journal.note(step, "UpdateDatabase"));
   },
 };

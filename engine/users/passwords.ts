@@ -1,4 +1,4 @@
-import { type Application, restartToSignIn } from "../applications";
+import { type Application, passwordStamp, restartToSignIn } from "../applications";
 import { CALL_DEADLINE_MS, type KubeCluster, type Observation, ROOT } from "../cluster";
 import { type AccountChange, type KubePorts, tolerate } from "../ports";
 import { unlessMissing } from "./needed";
@@ -45,6 +45,6 @@ export async function readersOf(cluster: KubeCluster, changes: AccountChange[]):
 }
 
 /** Leaves the workload's stale token in the ledger, because the rolling restart that follows may invalidate the new one. */
-export function restartForPassword(cluster: KubeCluster, application: Application): Promise<void> {
-  return restartToSignIn(cluster, application, `password ${new Date(cluster.ports.clock.now()).toISOString()}`);
+export async function restartForPassword(cluster: KubeCluster, application: Application): Promise<void> {
+  await restartToSignIn(cluster, application, passwordStamp(new Date(cluster.ports.clock.now()).toISOString()));
 }

@@ -1,4 +1,11 @@
-import { type Application, declaredWorkloads, hasNewTokens, restartToSignIn, signInStamp } from "../applications";
+import {
+  type Application,
+  declaredWorkloads,
+  hasNewPassword,
+  hasNewTokens,
+  restartToSignIn,
+  signInStamp,
+} from "../applications";
 import type { KubeCluster } from "../cluster";
 import type { PlanStep } from "../plan";
 import { changeLedger, readLedger } from "../requests";
@@ -41,11 +48,16 @@ export async function readSignInStamp(cluster: KubeCluster, ref: string): Promis
   return stale ? signInStamp(cluster.spec, stale.since) : {};
 }
 
-/** Removes those of these workloads from the ledger that have restarted, and returns the others. */
-export async function forgetRenewed(cluster: KubeCluster, refs: string[]): Promise<string[]> {
+/**
+ * Removes those of these workloads from the ledger that have restarted, and returns the others. For those in
+ * `byPassword`, a restart for a new password counts.
+ */
+export async function forgetRenewed(cluster: KubeCluster, refs: string[], byPassword: string[]): Promise<string[]> {
   const found = await Promise.all(refs.map((ref) => readStale(cluster, ref)));
-  const isRenewed = (stale: Stale | undefined) => stale && hasNewTokens(cluster.spec, stale.application, stale.since);
-  const renewed = refs.filter((_, index) => isRenewed(found[index]));
+  const renewed = refs.filter((ref, index) => {
+    const [stale, isRenewed] = [found[index], byPassword.includes(ref) ? hasNewPassword : hasNewTokens];
+    return stale && isRenewed(cluster.spec, stale.application, stale.since);
+  });
   await forgetStaleTokens(cluster, renewed);
   return refs.filter((ref) => !renewed.includes(ref));
 }
@@ -66,7 +78,7 @@ interface Stale {
 }
 
 /** Undefined if the workload is not in the ledger, or cannot be restarted now. */
-export async function readStale(cluster: KubeCluster, ref: string): Promise<Stale | undefined> {
+async function readStale(cluster: KubeCluster, ref: string): Promise<Stale | undefined> {
   const [{ staleTokens }, applications] = await cluster.retry(`${ref} to be read`, () =>
     Promise.all([readLedger(cluster, undefined), readRestartable(cluster)]),
   );

@@ -66,7 +66,9 @@ describe.each(SHAPES)("an application that does not become ready (%s)", (shape) 
     story.world.clients.applications[0]!.isBroken = isBroken;
     const { planned, recorded } = await story.once(story.spec("from"));
     // The preview cannot tell whether Pulumi or the engine will put the Certificates back.
-    expect(recorded).toEqual(planned.filter((step) => !/^(restore|reissue) Certificate/.test(step)));
+    const steps = planned.filter((step) => !/^(restore|reissue) Certificate/.test(step));
+    // A restart that the update has given up waiting for is not recorded as done.
+    expect(recorded).toEqual(steps.filter((step) => !(isBroken && step.startsWith("restart the application"))));
     story.checkReached(story.spec("from"));
     await story.checkQuiet(story.spec("from"), 1);
     story.verify();

@@ -68,7 +68,7 @@ export class ClusterArgs {
     const { withPlaceholders, resolved, awaits } = readArgs(whole, opts, reader);
     const parsed = mapInput(resolved, ({ spec }) => spec);
     const spec = withinLimits(component, parsed, last, withPlaceholders.adopt !== undefined);
-    const assume = async (found: Args): Promise<Args> => withFixedValues(found, await last(), warn);
+    const assume = async (found: Args): Promise<Args> => withFixedValues(found, await last(), component);
     const knownPart =
       isDeferred(resolved) && pulumi.runtime.isDryRun() ? partialSpecOf(whole, decidingOnly(whole), assume) : undefined;
     return new ClusterArgs(

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { IssuerSpec, ParsedIssuer } from "../../config";
-import { assumption } from "../arguments/fixed-values";
+import { noteAssumption } from "../arguments/fixed-values";
 import { isDeferred } from "../arguments/inputs";
 import type { Args, Reader } from "../arguments/read-args";
 import { readingArgsOf } from "../arguments/run-error";
@@ -14,7 +14,7 @@ import { recordedChildren } from "../resources/recorded-children";
 export function namespaceOfIssuer(
   resource: pulumi.Resource,
   args: Args,
-  { component, parse, decidingOnly, warn }: Reader<ParsedIssuer>,
+  { component, parse, decidingOnly }: Reader<ParsedIssuer>,
   resolved: pulumi.Input<ParsedIssuer>,
 ): pulumi.Input<string> {
   if (!isDeferred(resolved)) return (resolved as ParsedIssuer).spec.namespace;
@@ -29,7 +29,7 @@ export function namespaceOfIssuer(
       /^-\d+$/,
     );
     const [last] = keys.map(({ issuer }) => issuer).sort((a, b) => b.generation - a.generation);
-    if (last) warn(assumption("namespace", last.namespace));
+    if (last) noteAssumption(component, "namespace", last.namespace);
     return last?.namespace ?? validated;
   };
   return pulumi.output(find() as Promise<string>);

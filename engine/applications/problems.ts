@@ -30,6 +30,8 @@ export interface ApplicationProblem {
   cutsOff: boolean;
   /** Whether the update would lock it out regardless, even with a pause. */
   isCertain?: boolean;
+  /** Whether the workload is new in the config, and presumably created after the cluster. */
+  isAwaited?: boolean;
 }
 
 export async function findApplicationProblems(
@@ -42,28 +44,31 @@ export async function findApplicationProblems(
   const [applications, pods] = await Promise.all([readApplications(cluster), readPods(cluster)]);
   return declared.flatMap((entry) => {
     const application = applications.find(({ ref }) => ref === entry.ref);
-    const found = application ? problemOf(application, spec, previous) : absent(entry, spec, pods);
+    const found = application ? problemOf(application, spec, previous) : absent(entry, spec, previous, pods);
     if (!found) return [];
-    const { rule, fix, cutsOff = false } = found;
+    const { rule, fix, cutsOff = false, isAwaited = false } = found;
     return {
       problem: codedProblem("ETCD_CLIENT_RESTART_FAILED", `${leafPath(entry.alias)}.restart`, entry.ref, rule, fix),
       cutsOff,
+      isAwaited,
     };
   });
 }
 
-type Found = RuleAndFix & { cutsOff?: boolean };
+type Found = RuleAndFix & { cutsOff?: boolean; isAwaited?: boolean };
 
 /** The same program may create the workload later. But if an unlisted one uses the Secret, the name is probably wrong. */
-function absent({ ref, alias }: Declared, spec: EtcdSpec, pods: KubeObject[]): Found {
+function absent({ ref, alias }: Declared, spec: EtcdSpec, previous: EtcdSpec | undefined, pods: KubeObject[]): Found {
   const { secretName } = certificateOf(spec.tls, alias)!;
   const listed = declaredWorkloads(spec).map((each) => each.ref);
   const others = pods.filter((pod) => !listed.includes(workloadOf(pod)));
   const user = others.find((pod) => referencesOf(pod.spec as PodSpec).secrets.includes(secretName));
   const rule = `does not exist in the namespace ${spec.namespace}, so no update can restart it`;
-  if (!user)
-    return { rule, fix: suggestion(ref, others.map(workloadOf), "Correct the name, unless it is created later") };
-  return { rule, fix: `Did you mean \`${workloadOf(user)}\`, which uses Secret ${secretName}?`, cutsOff: true };
+  if (user)
+    return { rule, fix: `Did you mean \`${workloadOf(user)}\`, which uses Secret ${secretName}?`, cutsOff: true };
+  const meant = suggestion(ref, others.map(workloadOf), "");
+  const isNew = !previous || !declaredWorkloads(previous).some((each) => each.ref === ref);
+  return { rule, fix: meant || "Correct the name, or create the workload", isAwaited: isNew && !meant };
 }
 
 function problemOf(application: Application, spec: EtcdSpec, previous: EtcdSpec | undefined): Found | undefined {

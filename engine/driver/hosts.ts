@@ -6,6 +6,7 @@ import { carryOutHosts, type EarlierHosts, type Outcome, type Preview, previewHo
 import type { DriverPorts } from "./access";
 import { type Finish, finishUpdate } from "./finish";
 import { type PlanSummary, reportPlan } from "./plan";
+import { namedCas } from "./rollback";
 import { type ClusterStatus, reportStatus } from "./status";
 import { awaitValidity } from "./validity";
 import { type Asked, hasWork } from "./work";
@@ -64,7 +65,11 @@ export async function check(
   const cluster = new Cluster(ports, spec);
   const isPartial = isEarly && !discards && mayRun;
   const facts = { ...mode, previous: last.spec };
-  const summary = await reportPlan(cluster, { ...found, ...(isPartial && { isPartial }) }, facts);
+  const summary = await reportPlan(
+    cluster,
+    { ...found, ...(isPartial && { isPartial }) },
+    { ...facts, lastCas: namedCas(last.ca) },
+  );
   const hasFirstLeaves =
     Boolean(spec.tls) && (!last.spec?.tls || (last.hasFirstLeaves && same(last.leaves, next.leaves)));
   const status = await reportStatus(cluster, {

@@ -21,26 +21,28 @@ import { serverLeaf, servesOldServerCert } from "./held-server";
 /** What a preview can tell about declared applications that do not mount the trust bundle. */
 export interface CaReaders {
   problems: ApplicationProblem[];
-  warnings: string[];
+  warnings?: string[];
+  notes?: string[];
 }
 
 /** `change` is set if the server certificate gets a different CA, and holds the final set of CAs. */
 export async function judgeCaReaders(
   planning: Planning<KubePorts>,
   change: { finalCas: Trust | undefined } | undefined,
-): Promise<CaReaders> {
+): Promise<Required<CaReaders>> {
   const judged = (await caReaders(planning)).map(async (application): Promise<CaReaders> => {
     const problem =
       (await otherIssuer(planning, application, change !== undefined)) ??
       (change && (await staleCopy(planning, application, change.finalCas)));
-    if (problem) return { problems: [problem], warnings: [] };
-    return {
-      problems: [],
-      warnings: change && application.getsCaFile ? [await assumption(planning, application)] : [],
-    };
+    if (problem) return { problems: [problem] };
+    return { problems: [], ...(change && application.getsCaFile && (await assumption(planning, application))) };
   });
   const all = await Promise.all(judged);
-  return { problems: all.flatMap(({ problems }) => problems), warnings: all.flatMap(({ warnings }) => warnings) };
+  return {
+    problems: all.flatMap(({ problems }) => problems),
+    warnings: all.flatMap(({ warnings = [] }) => warnings),
+    notes: all.flatMap(({ notes = [] }) => notes),
+  };
 }
 
 export async function caReaders({ cluster }: Planning<KubePorts>): Promise<Application[]> {
@@ -124,12 +126,16 @@ function has(text: string, { raw }: X509Certificate): boolean {
   return text.replace(/\s/g, "").includes(raw.toString("base64"));
 }
 
-/** Warns that the update assumes `ca.crt`, because a pod's spec does not show which files the program reads. */
-async function assumption({ cluster }: Planning<KubePorts>, { ref, leaves: [leaf] }: Application): Promise<string> {
+/** Says that the update assumes `ca.crt`, because a pod's spec does not show which files the program reads. */
+async function assumption(
+  { cluster }: Planning<KubePorts>,
+  { ref, leaves: [leaf] }: Application,
+): Promise<Omit<CaReaders, "problems">> {
   const { spec } = cluster;
   const text = `${ref} does not use ConfigMap ${trustBundleName(spec)}, so the update keeps both CAs in ca.crt of Secret ${leaf!.secretName} during the CA rotation. If it reads another file, it needs the new CA there`;
-  if (!spec.tls!.pauseCAChange || !leaf!.issuerRef) return text;
+  if (!spec.tls!.pauseCAChange || !leaf!.issuerRef) return { notes: [text] };
   const certificate = await readCertificate(cluster, leaf!);
   const { renewalTime } = (certificate?.status ?? {}) as { renewalTime?: string };
-  return `${text}. A renewal by cert-manager removes the old CA until the next update, so end the pause before ${renewalTime ?? "the next one"}`;
+  const limit = `A renewal by cert-manager removes the old CA until the next update, so end the pause before ${renewalTime ?? "the next one"}`;
+  return { warnings: [`${text}. ${limit}`] };
 }

@@ -45,10 +45,11 @@ export async function mentionPause(planning: Planning, finalCas: Trust | undefin
         `${keyName("tls.pauseCAChange")} keeps the clients' previous Secrets, and members keep their server certificate. When every client uses its new Secret, remove the key`,
       ],
     };
-  const warning =
-    old.length > 0 || servesOldServerCert(observation)
-      ? `${keyName("tls.pauseCAChange")} pauses the CA rotation: members still trust ${describeOldCas(old, finalCas) || "the old CA"}, and keep their server certificate. When every client has loaded ${terms().caBundle} and its new certificate, remove the key`
-      : `${keyName("tls.pauseCAChange")} is set: a CA rotation pauses as soon as the members trust both CAs`;
+  if (old.length === 0 && !servesOldServerCert(observation))
+    return {
+      notes: [`${keyName("tls.pauseCAChange")} is set: a CA rotation pauses as soon as the members trust both CAs`],
+    };
+  const warning = `${keyName("tls.pauseCAChange")} pauses the CA rotation: members still trust ${describeOldCas(old, finalCas) || "the old CA"}, and keep their server certificate. When every client has loaded ${terms().caBundle} and its new certificate, remove the key`;
   return { warnings: [warning] };
 }
 

@@ -18,6 +18,13 @@ const NAMESPACE = "orders";
 
 const block = (after: string, language: "ts" | "sh" = "sh") => readmeBlock(after, language, "docs/production.md");
 
+/** Also finds the Kubernetes provider's warnings, which are only in a resource's row. Our plugins come from the PATH. */
+async function quietly(command: Promise<string>): Promise<void> {
+  const output = await command;
+  expect(output.match(/^.*\bwarning: (?!using pulumi-).*/gm) ?? []).toEqual([]);
+  expect(output).not.toMatch(/Note that .*lose access/);
+}
+
 describeOnCluster(
   "the commands and the program of docs/production.md, through the CA rotation of docs/tls.md",
   describeGuide,
@@ -34,7 +41,7 @@ function describeGuide(): void {
   const caBundle = () => project.pulumi("stack", "output", "caBundle");
 
   /** Install scripts would download Pulumi's plugins. */
-  const runJob = () => project.with({ npm_config_ignore_scripts: "true" }).shell(block("from CI or cron"));
+  const runJob = () => quietly(project.with({ npm_config_ignore_scripts: "true" }).shell(block("from CI or cron")));
 
   beforeAll(async () => {
     if (await kube().get("v1", "Namespace", NAMESPACE)) throw new Error(`the namespace ${NAMESPACE} exists`);
@@ -61,11 +68,8 @@ function describeGuide(): void {
       await startStorage({ kube: kube(), namespace: NAMESPACE, issuerName: "storage", environment: environment() });
       await project.pulumi("stack", "init", "production");
       await fitToCluster();
-      const warnings = (await project.pulumi("preview")).match(/^ *warning: (?!using pulumi-resource-).*/gm);
-      expect(warnings).toHaveLength(2);
-      for (const text of ["HTTP gateway", "deployment/orders"])
-        expect(warnings).toContainEqual(expect.stringContaining(text));
-      await project.pulumi("up", "--yes");
+      await quietly(project.pulumi("preview"));
+      await quietly(project.pulumi("up", "--yes"));
     },
     STEP_MS,
   );
@@ -119,7 +123,7 @@ function describeGuide(): void {
       inTurn(async () => {
         const before = await caBundle();
         project.edit({ "generation: 1": "generation: 2" });
-        await project.pulumi("up", "--yes");
+        await quietly(project.pulumi("up", "--yes"));
         const after = await caBundle();
         expect(after.match(/BEGIN CERTIFICATE/g)).toHaveLength(1);
         expect(after).not.toBe(before);

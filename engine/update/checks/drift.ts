@@ -16,7 +16,9 @@ export async function findDrift({ cluster, hasWork, isReadOnly, hasPipeline }: S
     claimDrift(cluster),
     hasPipeline ? [] : backupAccountDrift(cluster),
   ]);
-  const found = noticesOf("drift", [...members, ...objects.flat()]);
+  // The update sets these objects right by itself.
+  const mended = noticesOf("drift", objects.flat()).map((each): Notice => ({ ...each, isInPlan: true }));
+  const found = [...noticesOf("drift", members), ...mended, ...noticesOf("note", objects.flat())];
   // The plan already reports a missing workload.
   return found.length === 0 || (await cluster.workload()) ? found : found.map((each) => ({ ...each, isInPlan: true }));
 }

@@ -53,7 +53,7 @@ export class Room {
     return {
       apiVersion: "v1",
       kind: "Node",
-      metadata: { name: NODE },
+      metadata: { name: NODE, labels: { "topology.kubernetes.io/zone": "a" } },
       spec: { unschedulable: this.has("cordon"), taints },
     };
   }

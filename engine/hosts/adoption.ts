@@ -83,8 +83,12 @@ export async function checkHosts(ports: HostsPorts, request: HostsRequest, isEar
   // A preview that does not know the new certificates has no plan that would show the restarts.
   const restarts = expired.length === 0 ? RESTARTS : `${namesOf(expired)}: ${RESTARTS_EXPIRED}`;
   return {
-    notes: [...adoptionNotes(spec, found), ...(isEarly ? [restarts] : [])],
-    warnings: [...accepted.map((line) => `accepted: ${line}`), ...(seen?.alarms?.includes(NO_SPACE) ? [isFull()] : [])],
+    notes: [
+      ...adoptionNotes(spec, found),
+      ...(isEarly ? [restarts] : []),
+      ...accepted.map((line) => `accepted: ${line}`),
+    ],
+    warnings: seen?.alarms?.includes(NO_SPACE) ? [isFull()] : [],
   };
 }
 

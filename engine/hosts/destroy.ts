@@ -51,6 +51,6 @@ async function ownHosts({ hosts, report }: HostsPorts, claim: DestroyClaim): Pro
       "ETCD_MACHINE_AT_RISK",
       `${owner} has adopted the cluster, but its machines are still in this stack, and Pulumi would delete them with the data. Run \`pulumi state protect --yes ${claim.deletable.map(quote).join(" ")}\`, and then this command again. To drop this whole stack and delete nothing, run \`pulumi stack rm --force\``,
     );
-  report.warn?.(`the members keep running, because ${owner} has adopted the cluster`);
+  report.inform?.(`the members keep running, because ${owner} has adopted the cluster`);
   return [];
 }

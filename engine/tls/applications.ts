@@ -41,7 +41,12 @@ export async function checkApplications(planning: Planning<KubePorts>, finalCas:
   refuse(
     problems.filter(({ cutsOff, isCertain }) => isCertain || (cutsOff && completes)).map(({ problem }) => problem),
   );
-  return { warnings: [...problems.map(({ problem }) => describeProblem(problem)), ...readers.warnings] };
+  const awaited = problems.filter(({ isAwaited }) => isAwaited);
+  const others = problems.filter(({ isAwaited }) => !isAwaited);
+  return {
+    notes: [...awaited.map(({ problem }) => `${problem.value} does not exist yet`), ...readers.notes],
+    warnings: [...others.map(({ problem }) => describeProblem(problem)), ...readers.warnings],
+  };
 }
 
 /** Restarts the workloads in `tls.clients[].restart` that loaded outdated files. The input is the final set of CAs. */

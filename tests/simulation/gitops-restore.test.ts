@@ -235,7 +235,7 @@ describe("a lost cluster", () => {
     await story.expectSettled(PRODUCTION);
     expect([story.world.jobs.restored, story.world.etcdUser?.name]).toEqual([undefined, "root"]);
     expect(await story.update(PRODUCTION, { startsEmpty: true })).toBe(false);
-    expect(story.warnings.join()).toContain("no empty cluster is started");
+    expect(story.lines.join()).toContain("no empty cluster is started");
   });
 
   test("does not start empty while the config names a new snapshot", async () => {

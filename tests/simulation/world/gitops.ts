@@ -198,6 +198,7 @@ export class GitOpsStory extends Scenario {
     const running = this.faults.run((ports) => {
       const report = {
         plan: (lines) => this.lines.push(...lines),
+        inform: (line) => this.lines.push(line),
         warn: (line) => [this.lines, this.warnings].map((all) => all.push(line)),
         step: ({ step }) => this.steps.push(displayText(step)),
       };

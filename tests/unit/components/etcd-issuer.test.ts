@@ -54,6 +54,8 @@ test("the tree of a cluster shows its issuer, its certificates and its workload"
   // Pulumi deletes in the opposite order.
   expect(all["TrustBundle db"].after).toContain("Issuer db-1");
   expect(all["Certificate db-1"].after).toContain("IssuerSecret db-1");
+  expect(all["IssuedCa db-1"].after).toContain("Certificate db-1");
+  expect(all["Issuer db-1"].after).toContain("IssuedCa db-1");
 });
 
 test("the CA lives for ten years and keeps its key", async () => {

@@ -66,6 +66,11 @@ function exitOf({ log, logHead, bootstrap }: HostState): ExitCause {
   return closedMembers(bootstrapIn(bootstrap)) ? "lost-data" : cause;
 }
 
+/** systemd counts a restart only after its pause. The previous unit cannot help a member that has lost its data. */
+function adoptionOf({ service: { NRestarts, SubState = "" }, logHead }: HostState): "watched" | "crashed" {
+  return logHead && (Number(NRestarts) > 0 || SubState.startsWith("auto-restart")) ? "crashed" : "watched";
+}
+
 function digestOf(file: string): string {
   return createHash("sha256").update(readFileSync(file)).digest("hex");
 }
@@ -174,8 +179,7 @@ export class Host {
       flags: state.overwritten ? undefined : flagsIn(state.installedText),
       ...nameIn(leaf, this.name),
       ...(state.hasPrevious && { hasPrevious: true }),
-      // The previous unit cannot help a member that has lost its data.
-      ...(state.isNewlyAdopted && { adoption: Number(service.NRestarts) > 0 && state.logHead ? "crashed" : "watched" }),
+      ...(state.isNewlyAdopted && { adoption: adoptionOf(state) }),
       ...(freeBytes !== undefined && { freeBytes }),
       trouble: running === undefined ? this.#trouble(service, log) : undefined,
       ...(running ? { running: true } : log.trim() && { exit: exitOf(state) }),

@@ -39,10 +39,10 @@ export async function readCaFuture(
   parents = MAX_PARENTS,
 ): Promise<CaFuture | undefined> {
   const found = early(caSecretOf(ports, namespace, ref));
+  const read = early(found.then((home) => home && ports.kube.get("v1", "Secret", home.namespace, home.name)));
   const anchor = await peekCa(ports, namespace, ref);
   if (anchor === undefined) return undefined;
-  const home = await found;
-  const secret = home && (await ports.kube.get("v1", "Secret", home.namespace, home.name));
+  const [home, secret] = await Promise.all([found, read]);
   const name = secret?.metadata.annotations?.[ISSUED_FOR];
   if (!home || !secret || !name) return { anchor };
   const [ca] = certificatesOf(decoded((secret.data as Record<string, string> | undefined)?.["tls.crt"]));

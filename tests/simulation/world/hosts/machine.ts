@@ -115,6 +115,11 @@ export class Machine {
     putBack: () => this.putBack(),
     readFolder: (path: string) => this.folder(path),
     readRevocations: () => this.folder(this.layout.revocations),
+    restartMarks: () =>
+      Object.keys(this.folder(this.layout.state))
+        .map((name) => `${this.layout.state}/${name}`)
+        .filter((path) => path.startsWith(this.layout.restarted))
+        .join("\n"),
     writeRevocations: (_hosts: unknown, files: Record<string, string>) =>
       this.write(
         Object.entries(files).map(([name, content]) => ({ path: `${this.layout.revocations}/${name}`, content })),

@@ -39,12 +39,18 @@ export async function checkPodObjects(
   if (skips(spec, "objects")) return { notes: [], warnings: refuseOrWarn(spec, "objects", [...needed, ...newJobs]) };
   if (createsNoObjects) refuseOrWarn(spec, "objects", [...needed, ...newJobs].map(withWaysOut));
   return {
-    notes: needed.map(({ path, value, rule }) => `${pathName(path)} = "${value}": ${rule}. ${AWAITED}`),
-    warnings: [...deleted, ...newJobs].map(describeProblem),
+    notes: [...needed.map(awaited(OF_MEMBERS)), ...newJobs.map(awaited(OF_JOBS))],
+    warnings: deleted.map(describeProblem),
   };
 }
 
-const AWAITED = "Unless this program creates it, the update will fail before it changes a member";
+const OF_MEMBERS = "the update will fail before it changes a member";
+const OF_JOBS = "snapshots and restores will fail";
+
+function awaited(otherwise: string): (problem: CodedProblem) => string {
+  return ({ path, value, rule }) =>
+    `${pathName(path)} = "${value}": ${rule}. Unless this program creates it, ${otherwise}`;
+}
 
 function withWaysOut(problem: CodedProblem): CodedProblem {
   return {

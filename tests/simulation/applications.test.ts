@@ -124,10 +124,10 @@ test.each(["renewal", "a CA renewed with its key"])(
 );
 
 describe("the preview", () => {
-  test("warns of a workload that does not exist, and goes on", async () => {
+  test("notes a new workload that does not exist, and goes on", async () => {
     const story = await begin();
     const { preview } = await story.step(story.spec("to", restarting("deployment/app0", "daemonset/later")));
-    expect(preview.warnings.join()).toMatch(/daemonset\/later.*does not exist/s);
+    expect(preview.notes.join()).toMatch(/daemonset\/later.*does not exist/s);
   });
 
   test("refuses a new CA with a misspelt name", async () => {

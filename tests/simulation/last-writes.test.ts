@@ -186,8 +186,8 @@ describe("with Pulumi", () => {
       mounted.push(claims);
       return claims.includes("db-backups") && claims.some((claim) => claim.startsWith("data-"));
     };
-    const { warnings } = await stack.succeed(restore());
-    const [, claim, saved] = /delete PersistentVolumeClaim (\S+), .*snapshot: (\S+)/.exec(warnings.join("\n"))!;
+    const { notes } = await stack.succeed(restore());
+    const [, claim, saved] = /delete PersistentVolumeClaim (\S+), .*snapshot: (\S+)/.exec(notes.join("\n"))!;
     mounted.length = 0;
     await stack.succeed({ restore: saved });
     expect([mounted[0][0], writesIn(world.data.base)]).toEqual([claim, writes()]);

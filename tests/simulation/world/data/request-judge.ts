@@ -6,6 +6,7 @@ export interface Run {
   /** Absent: it has succeeded. */
   error?: string;
   warnings: string[];
+  notes: string[];
   planned: string[];
   recorded: string[];
 }

@@ -109,16 +109,16 @@ export class Stack {
 
   private async run(spec: EtcdSpec): Promise<Run> {
     try {
-      const { planned, recorded, preview, warnings } = await this.scenario.once(spec);
+      const { planned, recorded, preview, warnings, notes } = await this.scenario.once(spec);
       if (comparable(planned) !== comparable(recorded))
         this.fail(`the plan is not the record:\n    ${planned.join("; ")}\n    ${recorded.join("; ")}`);
-      return { planned, recorded, warnings: [...new Set([...preview.warnings, ...warnings])] };
+      return { planned, recorded, notes, warnings: [...new Set([...preview.warnings, ...warnings])] };
     } catch (thrown) {
       const { name, message } = thrown as Error;
       if (thrown instanceof TypeError) throw thrown;
       const error = thrown instanceof EngineKilled ? "killed" : `${name}: ${message}`;
       this.scenario.failures.push(error);
-      return { error, planned: [], recorded: [], warnings: [] };
+      return { error, planned: [], recorded: [], notes: [], warnings: [] };
     }
   }
 

@@ -106,9 +106,9 @@ test("members that have never started have lost nothing, and one that does not s
 
 test("destroy leaves the hosts alone that another stack has taken over", async () => {
   const facts = factsOf({ ...RUNNING, owner: "organization/etcd/other 5678" });
-  const ports = { hosts: { survey: async () => facts }, report: { warn: jest.fn() } };
+  const ports = { hosts: { survey: async () => facts }, report: { inform: jest.fn() } };
   await destroyHosts(ports, spec, { owner }, "holder");
-  expect(ports.report.warn).toHaveBeenCalledWith(expect.stringContaining("the members keep running"));
+  expect(ports.report.inform).toHaveBeenCalledWith(expect.stringContaining("the members keep running"));
 });
 
 test("destroy does not go on to delete the machines of such hosts", async () => {

@@ -104,7 +104,7 @@ describe("a preview", () => {
     const schedule = (world) => world.surroundings.set(`CronJob/${cronJob.metadata.name}`, cronJob);
     await expect(check(spec, { createsNoObjects: true })).rejects.toThrow(path);
     expect((await check(spec, { createsNoObjects: true }, schedule)).warnings).toEqual([expect.stringContaining(path)]);
-    expect((await check(spec, {})).warnings).toEqual([expect.stringContaining(path)]);
+    expect(await check(spec, {})).toEqual({ notes: [expect.stringContaining(path)], warnings: [] });
   });
 });
 

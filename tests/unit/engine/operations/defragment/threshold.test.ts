@@ -101,7 +101,7 @@ describe("under NOSPACE, members report that their data does not fit", () => {
     expect([...scenario.world.databases.alarms]).toEqual([]);
     expect(recorded).toEqual(planned);
     expect(defragmented(recorded)).toEqual(["db-0", "db-1", "db-2"]);
-    expect(shown.warnings).toEqual([expect.stringMatching(/db-\d reports .* in use.*ETCD_DATABASE_FULL/)]);
+    expect(shown.notes).toContainEqual(expect.stringMatching(/db-\d reports .* in use.*ETCD_DATABASE_FULL/));
     expect(scenario.state.dynamic.outputs("rollout")!.operation).toBe("defragment");
     expect(scenario.world.databases.compacted).toBe(BigInt(free));
     expect((await scenario.once(above())).preview.changed).toEqual([]);

@@ -83,9 +83,9 @@ describe("retention", () => {
   test("keeps the data from before a restore, and the printed line returns to it", async () => {
     const stack = await withSnapshot({});
     const writes = stack.world.raft.committed;
-    const { warnings } = await stack.succeed({ restore: GIVEN });
+    const { notes } = await stack.succeed({ restore: GIVEN });
     for (let hour = 0; hour < 3; hour++) stack.snapshot();
-    await stack.succeed({ restore: /set etcd:backup.restore.snapshot: (\S+)/.exec(warnings.join("\n"))![1] });
+    await stack.succeed({ restore: /set etcd:backup.restore.snapshot: (\S+)/.exec(notes.join("\n"))![1] });
     expect(stack.world.data.base.history[0]).toBeGreaterThanOrEqual(writes);
     await stack.verifyHealthy();
   });

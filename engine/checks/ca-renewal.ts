@@ -2,8 +2,7 @@ import type { X509Certificate } from "node:crypto";
 import type { IssuerRef, RuleAndFix } from "../../config";
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import { ISSUED_FOR } from "../certificates";
-import { early } from "../cluster";
-import { expected, Failure, type KubePorts } from "../ports";
+import { expected, Failure, type KubePorts, tolerate } from "../ports";
 import { caSecretOf, peekCa } from "../sources";
 import { certificatesOf } from "../x509";
 import { type CaTerm, moment, type Rekeying } from "./trust-expiry";
@@ -29,7 +28,7 @@ const NOTICE_MS = 365 * 86_400_000;
 const MAX_PARENTS = 5;
 
 /**
- * Undefined if the issuer's CA cannot be read. A new key for an intermediate CA is harmless, because members trust the
+ * Undefined if no renewal is known. A new key for an intermediate CA is harmless, because members trust the
  * top of the chain. So this follows the Certificates up to that one.
  */
 export async function readCaFuture(
@@ -38,23 +37,22 @@ export async function readCaFuture(
   ref: IssuerRef,
   parents = MAX_PARENTS,
 ): Promise<CaFuture | undefined> {
-  const found = early(caSecretOf(ports, namespace, ref));
-  const read = early(found.then((home) => home && ports.kube.get("v1", "Secret", home.namespace, home.name)));
-  const anchor = await peekCa(ports, namespace, ref);
-  if (anchor === undefined) return undefined;
-  const [home, secret] = await Promise.all([found, read]);
+  const home = await caSecretOf(ports, namespace, ref).catch(tolerate("forbidden"));
+  const secret = home && (await ports.kube.get("v1", "Secret", home.namespace, home.name).catch(tolerate("forbidden")));
   const name = secret?.metadata.annotations?.[ISSUED_FOR];
-  if (!home || !secret || !name) return { anchor };
+  if (!home || !secret || !name) return undefined;
+  const [anchor, answer] = await Promise.all([
+    peekCa(ports, namespace, ref),
+    ports.kube.get(CERT_MANAGER, "Certificate", home.namespace, name).catch((error) => expected(error, "forbidden")),
+  ]);
+  if (anchor === undefined) return undefined;
   const [ca] = certificatesOf(decoded((secret.data as Record<string, string> | undefined)?.["tls.crt"]));
   const isAnchor = certificatesOf(anchor).some(({ fingerprint256 }) => fingerprint256 === ca?.fingerprint256);
-  const answer = await ports.kube
-    .get(CERT_MANAGER, "Certificate", home.namespace, name)
-    .catch((error) => expected(error, "forbidden"));
   const isAssumed = answer instanceof Failure;
   const certificate = isAssumed ? undefined : answer;
   // Without permission to read the Certificate, assume cert-manager's defaults.
   const at = isAssumed ? ca && twoThirds(ca) : renewalTime(certificate);
-  if (at === undefined) return { anchor };
+  if (at === undefined) return undefined;
   const { privateKey, issuerRef: parent } = (certificate?.spec ?? {}) as CaSpec;
   // Since cert-manager 1.18, the default is Always. It is not written into the object.
   const renewal = { at, rekeys: isAnchor && privateKey?.rotationPolicy !== "Never" };

@@ -14,6 +14,7 @@ import { CERT_MANAGER } from "../../manifests";
 import { createdAt, readLoaded, readUndeclared } from "../applications";
 import { early, type KubeCluster, readBundle } from "../cluster";
 import { expected, type KubePorts, tolerate } from "../ports";
+import { peekCa } from "../sources";
 import {
   certificatesOf,
   endOf,
@@ -174,13 +175,14 @@ export function issuerLabel(namespace: string, { kind, name }: IssuerRef): strin
 
 async function readCa(ports: KubePorts, namespace: string, ref: IssuerRef, bundle: string): Promise<CaTerm> {
   const label = issuerLabel(namespace, ref);
-  const found = await readCaFuture(ports, namespace, ref);
-  if (!found) return { label };
-  const { anchor, ...future } = found;
+  const [anchor, future] = await Promise.all([peekCa(ports, namespace, ref), readCaFuture(ports, namespace, ref)]);
+  if (anchor === undefined) return { label };
+  const { renewal, rekeying } = future ?? {};
   const now = ports.clock.now();
   const trusted = refusedCas(anchor, bundle, now).length === 0;
   const exchange = trusted ? exchangeOf(anchor, bundle, now) : undefined;
-  return { label, trusted, ...(exchange !== undefined && { exchangedFrom: exchange }), ...future };
+  const coming = { ...(renewal && { renewal }), ...(rekeying && { rekeying }) };
+  return { label, trusted, ...(exchange !== undefined && { exchangedFrom: exchange }), ...coming };
 }
 
 /**

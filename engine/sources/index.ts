@@ -4,7 +4,7 @@ export { comingWrite, type Write } from "./coming-write";
 export { hasEndingAnchor } from "./ending-chain";
 export { givenFiles } from "./given-files";
 export { assertGivenSecrets, copyGiven, readGiven, wantedCopy } from "./given-secrets";
-export { assertPermittedNames, caSecretOf, learnCa, peekCa, peekIssuer } from "./issuer-ca";
+export { caSecretOf, learnCa, peekCa, peekIssuer, peekPermittedCa } from "./issuer-ca";
 export { currentCa, type IssuerOutage, isAmong, issuerOutages, outageText, toleratedOutages } from "./issuer-outage";
 export { noCertManager } from "./issuer-problems";
 export { distinctIssuers, issuerPath, issuersOf, type NamedIssuer } from "./issuers";

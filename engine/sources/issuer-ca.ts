@@ -117,13 +117,14 @@ function orEmpty(caFile = ""): string {
   return typeof pem === "string" ? pem : "";
 }
 
-/** Throws `Refusal` if an issuer's CA is readable and is not permitted to sign the spec's names. Changes nothing. */
-export async function assertPermittedNames({ ports, spec }: KubeCluster, ref: IssuerRef): Promise<void> {
+/** Like `peekCa`, but throws `Refusal` if the CA is not permitted to sign the spec's names. */
+export async function peekPermittedCa({ ports, spec }: KubeCluster, ref: IssuerRef): Promise<string | undefined> {
+  const own = await peekIssuer(ports, spec.namespace, ref);
   // A CA's name constraints also apply to an intermediate that the update creates below it.
-  for (const each of [ref, spec.tls?.issuer?.issuerRef]) {
-    const seen = each && (await peekIssuer(ports, spec.namespace, each));
-    if (seen) return refuse(forbiddenNames(spec, each, certificatesFrom(spec, ref), seen));
-  }
+  const signer = own ? ref : spec.tls?.issuer?.issuerRef;
+  const seen = own ?? (signer && (await peekIssuer(ports, spec.namespace, signer)));
+  if (signer && seen) refuse(forbiddenNames(spec, signer, certificatesFrom(spec, ref), seen));
+  return own && anchorOf(own);
 }
 
 /**
@@ -132,7 +133,10 @@ export async function assertPermittedNames({ ports, spec }: KubeCluster, ref: Is
  */
 export async function peekCa(ports: KubePorts, namespace: string, ref: IssuerRef): Promise<string | undefined> {
   const seen = await peekIssuer(ports, namespace, ref);
-  if (!seen) return undefined;
+  return seen && anchorOf(seen);
+}
+
+function anchorOf(seen: SecretMaterial): string | undefined {
   // As in cert-manager: the chain is tls.crt and the first certificate of ca.crt. The CA is the root of the chain, or
   // its last certificate if there is no root.
   const chain = [...certificatesOf(seen.certificate), ...certificatesOf(seen.ca ?? "").slice(0, 1)];

@@ -2,15 +2,7 @@ import { type EtcdSpec, isSameCa } from "../../config";
 import type { UpdateRequest } from "../action";
 import { deletedIssuerText } from "../checks";
 import { type Cluster, early, isOnKubernetes, readTrustedCas } from "../cluster";
-import {
-  assertPermittedNames,
-  currentCa,
-  findFinalCas,
-  isAmong,
-  peekCa,
-  subjectOf,
-  toleratedOutages,
-} from "../sources";
+import { currentCa, findFinalCas, isAmong, peekPermittedCa, subjectOf, toleratedOutages } from "../sources";
 import type { Trust } from "../x509";
 
 interface Predicted {
@@ -28,7 +20,7 @@ export async function predictCas(
   const { spec } = cluster;
   const outages = early(toleratedOutages(cluster));
   const known = await findFinalCas(cluster, request.ca, async (ref, issuing) => {
-    const [ca] = await Promise.all([peekCa(issuing.ports, spec.namespace, ref), assertPermittedNames(issuing, ref)]);
+    const ca = await peekPermittedCa(issuing, ref);
     return isAmong(await outages, ref) ? currentCa(issuing, ref) : ca;
   });
   if (known) return { trust: known, warnings: [] };

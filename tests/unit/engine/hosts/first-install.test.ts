@@ -88,7 +88,7 @@ test("the members stop, and their data is set aside, before any starts again", a
   const calls = [];
   const record = (name) => async (_names, keeps) => void calls.push(name === "wipe" ? [name, keeps] : name);
   const port = new Proxy(
-    { pods: async () => [], survey: async () => [] },
+    { pods: async () => [], survey: async () => [], dependents: async () => [] },
     { get: (reads, name) => reads[name] ?? record(name) },
   );
   const cluster = new Cluster({ hosts: port, members: port, clock: { monotonic: () => 0 } }, specOf());

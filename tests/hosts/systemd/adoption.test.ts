@@ -38,6 +38,16 @@ describeWithMachines("a machine whose etcd was set up by hand", () => {
     return machine.inside(`systemctl show etcd.service --value --property=${name}`).trim();
   }
 
+  test("is refused for a drop-in that systemd has not read yet, until that is removed", async () => {
+    const path = "/etc/systemd/system/etcd.service.d/site.conf";
+    const limit = machine.inside(`prlimit --pid ${property("MainPID")} --nofile --output HARD --noheadings`).trim();
+    write(machine, path, "[Service]\nWatchdogSec=5\nLimitNOFILE=1000");
+    const refusal = await cluster.plan(request()).catch((error) => error.message);
+    machine.inside(`rm ${path}; systemctl daemon-reload`);
+    expect(refusal).toContain(`has WatchdogSec= in ${path}`);
+    expect(refusal).toContain(`may open ${limit} files`);
+  });
+
   test("is adopted, and its drop-in stays in force", async () => {
     const writer = new Writer([machine.address], [overTls(old, previous), overTls(next, server)], "adoption/");
     writer.ways = writer.ways.map((way) => ({ ...way, ca: old.ca + next.ca }));

@@ -109,7 +109,7 @@ export {
   strangerProblems,
   versionInTag,
 } from "./rules";
-export { same } from "./same";
+export { comparableJson, same } from "./same";
 export { secretKeyProblems, secretValueRule } from "./secret-values";
 export { chosenFlags } from "./setting-flags";
 export {

@@ -67,6 +67,8 @@ export interface EtcdSpec {
   /** Absent: the cluster does not migrate data from another StatefulSet. */
   migrate?: MigrationSpec;
   rollout: RolloutSpec;
+  /** The clients that may lose access in this update. On hosts, the key is in `HostsAccess`. */
+  acceptChanges?: string[] | undefined;
   /** If set, the members are systemd services on these hosts, without Kubernetes. */
   hosts?: HostsSpec;
   /**

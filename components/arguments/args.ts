@@ -62,6 +62,8 @@ export interface EtcdClusterArgs {
   migrate?: MigrateArgs | undefined;
   /** How updates are applied. */
   rollout?: RolloutArgs | undefined;
+  /** Clients that may lose access in this update, as its refusal names them: a workload such as `deployment/checkout`, or `client/` and a name from `tls.clients`. Each entry counts for one update, even if it stays in the config or a revert brings it back. To accept another loss, append a token, as in `deployment/checkout/2`. */
+  acceptChanges?: pulumi.Input<pulumi.Input<string>[]> | undefined;
 }
 
 export interface RolloutArgs {
@@ -228,7 +230,7 @@ export interface ClientCertificateArgs {
   privateKey?: CertificatePrivateKeyArgs | undefined;
   /** Workloads in the cluster's namespace that read this certificate or the trust bundle only at startup, such as `deployment/storefront`, `statefulset/queue` or `daemonset/agent`. An update restarts them when they need new files or when it has invalidated their auth token, and waits until they are available. */
   restart?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** Declares that the application reloads its certificate and the trust bundle when they change. The preview then does not warn that a CA rotation cuts it off. */
+  /** Declares that the application reloads its certificate and the trust bundle when they change. With neither this key nor `restart`, the preview refuses a CA rotation without a pause. */
   reloads?: pulumi.Input<boolean> | undefined;
   /** Additional labels for the Secret. Changing them causes no reissue or restart. */
   labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;

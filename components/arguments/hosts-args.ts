@@ -26,7 +26,7 @@ export interface EtcdHostsKeys extends Pick<cluster.EtcdClusterArgs, "defaults" 
   service?: string | undefined;
   /** `true` adopts an etcd already running on the hosts, installed by hand or from a package, and keeps its data and members. An owner ID, as shown in the preview, adopts a cluster from another stack or a lost state. Remove the key afterwards. */
   adopt?: boolean | string | undefined;
-  /** Names of the changes that an adoption may make, as its preview prints them. Any other change stops the preview. Remove the key together with `adopt`. */
+  /** Names of the changes that an adoption may make, and of the clients that may lose access, as the preview's error prints them. Any other stops the preview. An entry for a client, such as `client/patroni`, counts for one update. To accept another loss, append a token, as in `client/patroni/2`. */
   acceptChanges?: pulumi.Input<pulumi.Input<string>[]> | undefined;
   /** Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`. Default: true. */
   protect?: boolean | undefined;

@@ -51,6 +51,8 @@ export interface DeclaredTls {
   leaves: pulumi.Output<HandedLeaves>;
   /** All certificates that the program issues. */
   issued: OwnLeaf[];
+  /** Identifies the private key of `tls.ca`. */
+  ownCaKey?: pulumi.Input<string> | undefined;
 }
 
 export interface Component {
@@ -94,6 +96,7 @@ export function declareTls(
     ca: bundle(made?.certificate ?? handedCa(name, ca)!, trusted),
     leaves: asSecret(Object.fromEntries(ofMembers.map(({ alias, certificate, key }) => [alias, { certificate, key }]))),
     issued,
+    ownCaKey: made?.keyId,
   };
 }
 

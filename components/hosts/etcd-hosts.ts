@@ -102,7 +102,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     const previous = hosts.withPlaceholders.spec.tls?.pauseCAChange
       ? declarePreviousCas(component, hosts, owner)
       : undefined;
-    const { ca, leaves, issued } = declareTls(component, args, hosts, previous ?? isItself);
+    const { ca, leaves, issued, ownCaKey } = declareTls(component, args, hosts, previous ?? isItself);
     const userData = declareUserData(component, hosts, { identity, ca, leaves, keys });
     const formerLeaves = previous && pulumi.secret(previous);
     const ownServer = hosts.withPlaceholders.own && mapInput(hosts.resolved, serverOfOwnCa);
@@ -132,6 +132,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
         applications: handedApplications(issued, hosts.withPlaceholders.own),
         last: lastOfHosts(this),
         ownServer,
+        ownCaKey,
         issuedWith: hosts.withPlaceholders.own && (hosts.withPlaceholders.own.ca ? "tls.ca" : "caKey"),
         rootPassword: handedPassword(name, rootPassword),
         adopting: keys.adopt ? mapInput(access, ({ adopt }) => (adopt === true ? adopting : undefined)) : undefined,

@@ -222,6 +222,7 @@ const ONLY_FOR_CHECK = [
   "recorded",
   "unprovenNamespaces",
   "ownServer",
+  "ownCaKey",
   "former",
   "adopting",
   "hasDefaultUser",

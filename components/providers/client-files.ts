@@ -1,6 +1,5 @@
-import { applicationOf, type EtcdSpec, keyName, type LeafAlias } from "../../config";
+import type { EtcdSpec, LeafAlias } from "../../config";
 import { secrets } from "../../engine/driver";
-import type { PlanStep } from "../../engine/ports";
 import { type CommonInputs, UNKNOWN } from "./base";
 import type { ProviderPorts } from "./ports";
 import type { KubeMethods } from "./read-only";
@@ -43,21 +42,13 @@ async function predictFiles(
   { renewals, whole }: Session,
   unseen: Files = COMING,
 ): Promise<Files> {
-  if (olds.certificate && changesCaAtOnce(whole?.steps ?? [])) ports.report.warn(lateCopy(news.alias));
+  const { spec, alias } = news;
+  if (olds.certificate && whole)
+    await secrets.assertCopiesKeepAccess(ports, { spec, previous: olds.spec, alias }, whole);
   if (!renewals || renewals.issued.includes(news.alias)) return COMING;
   return filesOf(await secrets.read(ports, news.spec, news.alias)) ?? unseen;
 }
 
 function filesOf({ certificate, key }: Partial<Files> = {}): Files | undefined {
   return certificate && key ? { certificate, key } : undefined;
-}
-
-function changesCaAtOnce(steps: PlanStep[]): boolean {
-  return (["trust-new-ca", "drop-old-ca"] as const).every((reason) =>
-    steps.some((step) => step.during === "rolling-restart" && step.rolling.reason === reason),
-  );
-}
-
-function lateCopy(alias: LeafAlias): string {
-  return `copies of the files of ${applicationOf(alias)} get the new CA only at the end of this update, so their applications lose access until then. To avoid that, set ${keyName("tls.pauseCAChange")} for this update, and remove it in the next. See docs/applications.md#in-another-namespace`;
 }

@@ -30,6 +30,8 @@ interface HostsInputs extends AwaitingInputs, Omit<engine.Stored, "spec">, engin
   revocations?: RevocationRecord | undefined;
   /** See `HostsRequest`. `check` removes it from the inputs. */
   ownServer?: LeafSpec;
+  /** Identifies the private key of `tls.ca`. `check` removes it from the inputs. */
+  ownCaKey?: string;
   /** A Pulumi secret. */
   rootPassword?: string;
   /** See `HostsRequest`. `check` removes it from the inputs. */
@@ -184,6 +186,7 @@ function requestOf(olds: Partial<HostsInputs>, news: HostsInputs): engine.HostsR
     leaves,
     formerLeaves,
     ownServer: ifKnown(news.ownServer),
+    createsCaKey: isUnknown(news.ownCaKey),
     applications: knownApplications(news.applications),
     earlierApplications: last?.applications,
     revocations: last?.revocations,

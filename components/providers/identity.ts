@@ -7,7 +7,7 @@ import { renamedText } from "../state/renamed";
 import { type ScriptEdition, scriptEdition } from "../upgrade/unrecorded";
 import { holder } from "./access";
 import { isReadOnlyPreview } from "./account";
-import { type CommonInputs, ifKnown, isUnknown, type Methods } from "./base";
+import { type CommonInputs, ifKnown, isUnknown, type Methods, UNKNOWN } from "./base";
 import { findFailedWrites } from "./failed-writes";
 import { assertNamespaceStays, namespaceRefusal } from "./namespace-deletion";
 import type { ProviderPorts } from "./ports";
@@ -88,6 +88,8 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
       ...kept,
       ...route,
       ...facts,
+      // A saved plan must let the update set it.
+      ...(dryRun && !spec && { reach: UNKNOWN }),
       ...((await isReadOnly) && { readOnlyPreview: true }),
       failedWrites: spec && (await findFailedWrites(ports, objectsOf(spec), news, session)),
     };
@@ -107,6 +109,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
 
   inputsWithoutPlan: (olds, news) => ({
     contested: olds.contested,
+    reach: olds.reach,
     existing: olds.existing,
     defaultVersion: olds.defaultVersion ?? news.defaultVersion,
     defaultQuota: olds.ownerId === undefined ? news.coming && defaultQuota(news.coming) : olds.defaultQuota,

@@ -30,16 +30,9 @@ export class EngineReport implements ReportPort {
     if (steps.length > 0) publishPlan(this.urn, steps);
   }
 
-  /**
-   * For lines that the user must act on. The CLI repeats warnings at the end, when advice on keeping clients connected
-   * comes too late. For such advice, pass `afterwards`, which the summary shows instead.
-   */
-  warn(line: string, afterwards?: string): void {
-    if (this.update?.hasWarned(line)) return;
-    const ephemeral = afterwards !== undefined && this.update !== undefined;
-    if (ephemeral) this.update!.clients.add(afterwards);
-    if (ephemeral) this.log(line, { severity: "warning", ephemeral });
-    else this.keepWarning(wrapWarning(line));
+  /** For lines that the user must act on. */
+  warn(line: string): void {
+    if (!this.update?.hasWarned(line)) this.keepWarning(wrapWarning(line));
   }
 
   warnWithCode(line: string, code: string[]): void {

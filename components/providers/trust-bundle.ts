@@ -40,9 +40,11 @@ export const trustBundle: KubeMethods<TrustInputs> = {
     if ((await prerequisites.pending(ports, news)).length > 0) return { present: false };
     const mode = { ca: news.ca, isPreview: news.dryRun };
     const { plan, isDue, facts, ...part } = await firstHalf.check(ports, requestOf(olds, news, session), olds, mode);
-    const { steps, notes, warnings, lockouts } = part;
-    session.firstHalf = isDue ? { ...part, previous: olds.spec } : { steps, notes, warnings, lockouts, isIdle: true };
-    announce(session, news, { steps, lockouts: [] });
+    const { steps, notes, warnings, lockouts, isRepair } = part;
+    session.firstHalf = isDue
+      ? { ...part, previous: olds.spec }
+      : { steps, notes, warnings, lockouts, isRepair, isIdle: true };
+    announce(session, news, { steps, lockouts });
     const { present, unfinished, expected, isProvisional } = facts;
     const storesProvisional = isProvisional && (isDue || olds.isProvisional);
     // `diff` gets the outputs, which still list a client that was removed without this resource running.

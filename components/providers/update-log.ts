@@ -32,8 +32,8 @@ const REACH_CLIENTS: PlanStep["kind"][] = [
  * written line by line, so an interrupted update has one too. The step methods return the line that they displayed.
  */
 export class UpdateLog {
-  /** Notes about clients that lose access, for the end of the summary. */
-  readonly clients = new Set<string>();
+  /** Which clients have lost access, for the end of the summary. */
+  private readonly clients = new Set<string>();
   /** The steps that the last check has found. */
   private planned: PlanStep[] = [];
   /** Which clients lose access when the members switch scheme. Cleared once the summary has announced it. */
@@ -56,7 +56,8 @@ export class UpdateLog {
 
   predict(steps: PlanStep[], lockouts: Findings["lockouts"] = []): void {
     this.planned = steps;
-    this.cutOff = lockouts.find(({ kind }) => kind === "scheme")?.summary;
+    this.cutOff = lockouts.find(({ kind, outcome }) => kind === "scheme" && outcome)?.summary;
+    for (const { outcome } of lockouts) if (outcome) this.clients.add(outcome);
   }
 
   /** Runs the update of one resource. */
@@ -132,8 +133,8 @@ export class UpdateLog {
   /** Ends the summary of a failed update, unless it has done nothing. */
   fail(): void {
     this.close(true);
-    const clients = this.hasReachedClients ? [...this.clients] : [];
-    const notes = clients.map((line) => `Note that now, or when the update is resumed, ${line}.`);
+    const hasLosses = this.hasReachedClients && this.clients.size > 0;
+    const notes = hasLosses ? ["The clients that the plan names may already have lost access."] : [];
     if (this.startedAt !== undefined && this.lines > 0) this.end("The update failed after", notes);
   }
 

@@ -282,6 +282,7 @@ export interface HostRolloutArgs {
   applications?: object | undefined;
   last?: Promise<object | undefined>;
   ownServer?: pulumi.Input<LeafSpec> | undefined;
+  ownCaKey?: pulumi.Input<string> | undefined;
   /** The argument with which the program issues the certificates itself. */
   issuedWith?: "tls.ca" | "caKey" | undefined;
   /** A Pulumi secret. */

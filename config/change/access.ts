@@ -1,3 +1,4 @@
+import { type ConfigProblem, problem } from "../problems";
 import { configuredUsers } from "../rules";
 import { applicationOf, certificateOf, certificateSource, ownCertificates } from "../source";
 import { keyName } from "../terms";
@@ -27,49 +28,51 @@ export function accessAfter(old: EtcdSpec | undefined, next: EtcdSpec): Access {
   const isDue = changes?.some((change) => isIssuerChange(change) || isAdmissionChange(change)) ?? true;
   // A stored spec may be older than the way in which the config is written now.
   const before = old && { ...old, defaulted: next.defaulted };
-  const known = before ? [...gatewayWarnings(before), ...metricsWarnings(before), ...withoutUser(before)] : [];
+  const added = (linesOf: (spec: EtcdSpec) => string[]): string[] =>
+    linesOf(next).filter((line) => !(before && linesOf(before).includes(line)));
+  const admitted = [
+    `afterwards, port 2379 admits ${clientsOf(next, tls)}`,
+    `afterwards, port 2380 admits ${peersOf(tls)}`,
+  ];
+  const renamed = old?.tls ? renamedSecrets(old.tls, tls) : { notes: [], warnings: [] };
   return {
-    notes: isDue
-      ? [`afterwards, port 2379 admits ${clientsOf(next, tls)}`, `afterwards, port 2380 admits ${peersOf(tls)}`]
-      : [],
-    warnings: [
-      ...(old?.tls ? [...renamedSecrets(old.tls, tls), ...lostPeerLimit(old, next)] : []),
-      ...[...gatewayWarnings(next), ...metricsWarnings(next), ...withoutUser(next)].filter(
-        (line) => !known.includes(line),
-      ),
-    ],
+    notes: [...(isDue ? admitted : []), ...added(gatewayNotes), ...renamed.notes],
+    warnings: [...renamed.warnings, ...added(metricsWarnings), ...added(withoutUser)],
   };
 }
 
 /** Each certificate source has its own default Secret names, so the user may not expect the rename. */
-function renamedSecrets(old: TlsSpec, next: TlsSpec): string[] {
-  const pause = `To keep them connected, set \`${keyName("tls.pauseCAChange")}: true\` in this update, move them, and remove the key in a second update`;
-  const keepsSource = certificateSource(old) === certificateSource(next);
-  const advice = keepsSource ? "" : `. ${pause}`;
-  return (old.clients ?? []).flatMap(({ alias, secretName }) => {
+function renamedSecrets(old: TlsSpec, next: TlsSpec): Access {
+  const isPaused = next.pauseCAChange && certificateSource(old) !== certificateSource(next);
+  const lines = (old.clients ?? []).flatMap(({ alias, secretName }) => {
     const later = certificateOf(next, alias)?.secretName ?? secretName;
     if (later === secretName) return [];
-    if (next.pauseCAChange && !keepsSource)
-      return `${keyName("tls.clients")}[${applicationOf(alias)}]: move the pods from Secret ${secretName} to ${later} before you remove ${keyName("tls.pauseCAChange")}`;
-    return `${keyName("tls.clients")}[${applicationOf(alias)}]: this update deletes Secret ${secretName}, and pods must mount ${later} instead. Until they do, they cannot restart${advice}`;
+    const entry = `${keyName("tls.clients")}[${applicationOf(alias)}]`;
+    return isPaused
+      ? `${entry}: move the pods from Secret ${secretName} to ${later} before you remove ${keyName("tls.pauseCAChange")}`
+      : `${entry}: Secret ${later} replaces Secret ${secretName}`;
   });
+  return isPaused ? { notes: [], warnings: lines } : { notes: lines, warnings: [] };
 }
 
-/** The peer restriction is a default that depends on other keys, so changing those keys can remove it. */
-function lostPeerLimit({ tls: old }: EtcdSpec, next: EtcdSpec): string[] {
-  const { tls } = next;
-  if (!old?.peer || !tls || tls.peer) return [];
-  const causes = {
-    [`with ${keyName("tls.secrets")}`]: !old.secrets && tls.secrets,
-    [`without ${keyName("tls.issuer")}`]: old.issuer && !tls.issuer,
-  };
-  const [cause] = Object.entries(causes).find(([, applies]) => applies) ?? [];
-  const fix = `To keep that, set ${keyName("tls.peer.membersOnly")} to true`;
-  return cause ? [`${cause}, port 2380 no longer admits only members. ${fix}`] : [];
+/**
+ * The peer restriction is a default that depends on other keys, so changing those keys can remove it. The peer port knows
+ * no users, so with `auth` that would give any certificate more access than the client port does.
+ */
+export function* lostPeerLimit({ tls: old }: EtcdSpec, { tls, auth, defaulted }: EtcdSpec): Iterable<ConfigProblem> {
+  if (!old?.peer || !tls || tls.peer || !auth || !defaulted?.includes("membersOnly")) return;
+  if (!(!old.secrets && tls.secrets) && !(old.issuer && !tls.issuer)) return;
+  const rule = "would be turned off by this change, so that any certificate of the CA could read all data on port 2380";
+  yield problem(
+    "tls.peer.membersOnly",
+    undefined,
+    rule,
+    "Set it to true to keep admitting only members, or else to false",
+  );
 }
 
 /** Settings that break clients that use HTTP instead of gRPC. */
-function gatewayWarnings({ tls, auth, defaulted }: EtcdSpec): string[] {
+function gatewayNotes({ tls, auth, defaulted }: EtcdSpec): string[] {
   const gateway = "etcd's HTTP gateway (/v3/..., which APISIX and Patroni use)";
   if (tls?.client.allowedNames && defaulted?.includes("allowedNames"))
     return [

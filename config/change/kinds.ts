@@ -8,7 +8,7 @@ import type { FieldChange } from "./types";
  * and `auth.jwt` mounts a key.
  */
 const INDIRECT =
-  /^(replicas|storage|claims|rollout|createNamespace|version|auth(?!\.jwt)|service|networkPolicy|monitoring(?!\.tls$)|settings|extraArgs|backup|jobs|maintenance|migrate)(\.|$)/;
+  /^(replicas|storage|claims|rollout|acceptChanges|createNamespace|version|auth(?!\.jwt)|service|networkPolicy|monitoring(?!\.tls$)|settings|extraArgs|backup|jobs|maintenance|migrate)(\.|$)/;
 
 /** A new token rotates once. Removing the token does nothing. */
 export function isRotation(old: EtcdSpec, next: EtcdSpec): boolean {

@@ -5,6 +5,7 @@ import { certificateOf, certificateSource, leafPath, ownCertificates } from "../
 import { keyName, terms } from "../terms";
 import type { EtcdSpec, HostSpec, IssuerRef } from "../types";
 import { jumpProblem, minorOf } from "../versions";
+import { lostPeerLimit } from "./access";
 import { configKey } from "./diff";
 import { hostListProblems } from "./hosts";
 import { keysForOtherIssuer } from "./kept-keys";
@@ -49,6 +50,7 @@ export function* refusals(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[])
     yield problem("tls", undefined, rule, "Make two updates, with intermediate settings that are compatible with both");
   }
   yield* mixedAllowedNames(old, next);
+  yield* lostPeerLimit(old, next);
   yield* keptKeys(old, next);
   yield* keysForOtherIssuer(old, next);
   yield* keptSecrets(old, next);

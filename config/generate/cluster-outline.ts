@@ -144,6 +144,7 @@ a list entry. \`EtcdHosts\` has [its own page](hosts-keys.md). \`make schema\` g
         "rollout.issueTimeout",
         "rollout.lockTimeout",
         "rollout.skipChecks",
+        "acceptChanges",
       ],
     },
     {

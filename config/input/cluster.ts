@@ -110,6 +110,12 @@ const workload = z.preprocess(
 );
 
 /** Update settings, on Kubernetes and on hosts. */
+const ACCEPTED_CLIENT = {
+  test: (value: string): boolean => /^[a-z0-9]+\/[^\s/]+(\/\S+)?$/.test(value),
+  rule: "must name a client as kind/name",
+  fix: "Copy the entry from the refusal, such as `deployment/checkout` or `client/checkout`",
+};
+
 export const rolloutFields = {
   stepTimeout: text(...TIMEOUT)
     .prefault("5m")
@@ -327,6 +333,11 @@ export const clusterConfig = z.strictObject({
   })
     .prefault({})
     .describe("How updates are applied."),
+  acceptChanges: list(text(ACCEPTED_CLIENT))
+    .optional()
+    .describe(
+      "Clients that may lose access in this update, as its refusal names them: a workload such as `deployment/checkout`, or `client/` and a name from `tls.clients`. Each entry counts for one update, even if it stays in the config or a revert brings it back. To accept another loss, append a token, as in `deployment/checkout/2`.",
+    ),
 });
 
 export type ClusterConfig = z.output<typeof clusterConfig>;

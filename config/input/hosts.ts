@@ -307,7 +307,7 @@ export const hostsConfig = z.strictObject({
   acceptChanges: list(text())
     .optional()
     .describe(
-      "Names of the changes that an adoption may make, as its preview prints them. Any other change stops the preview. Remove the key together with `adopt`.",
+      "Names of the changes that an adoption may make, and of the clients that may lose access, as the preview's error prints them. Any other stops the preview. An entry for a client, such as `client/patroni`, counts for one update. To accept another loss, append a token, as in `client/patroni/2`.",
     ),
   protect: flag()
     .optional()

@@ -19,6 +19,6 @@ export const restartKeys = {
   reloads: flag()
     .optional()
     .describe(
-      "Declares that the application reloads its certificate and the trust bundle when they change. The preview then does not warn that a CA rotation cuts it off.",
+      "Declares that the application reloads its certificate and the trust bundle when they change. With neither this key nor `restart`, the preview refuses a CA rotation without a pause.",
     ),
 };

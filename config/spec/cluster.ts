@@ -118,6 +118,7 @@ function clusterSpec(config: ClusterConfig, defaulted: DefaultedKey[]): EtcdSpec
       removeOld: config.migrate.removeOld || undefined,
     },
     rollout: rolloutSpec(config.rollout),
+    acceptChanges: config.acceptChanges?.length ? config.acceptChanges : undefined,
   });
   return withPeerDefault(spec, !tls?.secrets);
 }

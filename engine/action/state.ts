@@ -64,6 +64,12 @@ export interface UpdateRequest extends OwnerClaim {
   revocations?: RevocationRecord | undefined;
   /** By user, the version of the Secret from which an update last set the password. Absent if that is unknown. */
   passwords?: Record<string, string> | undefined;
+  /** Only on hosts, whose spec lacks the key. */
+  acceptChanges?: string[] | undefined;
+  /** Only in a preview of the first half by itself, whose previous spec may be that of an unfinished update. */
+  isFirstHalf?: true;
+  /** Only in the second half: whether the first has ended an outage. */
+  isRepair?: true | undefined;
   /** Whether the cluster was lost together with its record of certificates. */
   isRebuilt?: boolean | undefined;
   /** Only on hosts, whose spec has no applications: the certificates of this update and of the last one. */

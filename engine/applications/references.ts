@@ -29,6 +29,11 @@ export function referencesOf({ volumes = [], containers = [], initContainers = [
   };
 }
 
+/** The pod without its references to objects that may be absent. */
+export function withoutOptional(pod: PodSpec): PodSpec {
+  return JSON.parse(JSON.stringify(pod), (_key, value) => (value?.optional === true ? undefined : value));
+}
+
 /** Whether a container gets this key of a Secret, as a file or as an environment variable. */
 export function readsKey(
   { volumes = [], containers = [], initContainers = [] }: PodSpec,

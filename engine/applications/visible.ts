@@ -1,22 +1,30 @@
 import { type EtcdSpec, heldSecretName, type LeafSpec, ownCertificates, roleOf, trustBundleName } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
+import { tolerate } from "../ports";
 import { endpointReader } from "./addresses";
 import type { Endpoint } from "./endpoints";
 import { readFiles } from "./loaded";
-import { type PodSpec, referencesOf, workloadOf } from "./references";
-import { createdAt, declaredWorkloads, isWorkload, readPods } from "./workloads";
+import { type PodSpec, referencesOf, withoutOptional, workloadOf } from "./references";
+import { applicationPod, createdAt, declaredWorkloads, isWorkload, readPods } from "./workloads";
 
 /** A pod in the namespace, and what its spec shows about how it connects. */
 export interface VisibleClient {
   /** Such as `deployment/storefront`. */
   ref: string;
   createdAt: number;
+  /** When its newest running container started, or else `createdAt`. */
+  startedAt: number;
+  isTerminating: boolean;
   /** The certificates, from earlier specs and the current one, whose Secrets it reads. */
   leaves: LeafSpec[];
   /** The `leaves` whose Secrets are not in the current spec. */
   orphans: LeafSpec[];
   readsBundle: boolean;
+  /** Whether it cannot start without a Secret of `leaves`, or without the trust bundle. */
+  needsOurFiles: boolean;
+  /** The `tls.crt` of its other Secrets, as PEM. */
+  otherCertificates(): Promise<string[]>;
   /** The addresses of the cluster in its settings. The first call reads its ConfigMaps. */
   endpoints(): Promise<Endpoint[]>;
   labels: Record<string, string>;
@@ -53,9 +61,18 @@ export async function readVisibleClients(
       const keepsUp =
         orphans.length === 0 &&
         ((isRestartable && restarted.includes(ref)) || (readsBundle && reloads(spec, podSpec, leaves)));
+      const { starts, isTerminating } = applicationPod(pod);
+      const needed = referencesOf(withoutOptional(podSpec));
+      const others = secrets.filter((name) => !leaves.some(({ secretName }) => secretName === name));
       return {
         ref,
         createdAt: createdAt(pod),
+        startedAt: Math.max(createdAt(pod), ...starts),
+        isTerminating,
+        needsOurFiles:
+          needed.configMaps.includes(trustBundleName(spec)) ||
+          leaves.some(({ secretName }) => needed.secrets.includes(secretName)),
+        otherCertificates: () => readCertificates(cluster, others),
         leaves,
         orphans,
         readsBundle,
@@ -66,6 +83,11 @@ export async function readVisibleClients(
         isRestartable,
       };
     });
+}
+
+async function readCertificates(cluster: KubeCluster, secrets: string[]): Promise<string[]> {
+  const all = await Promise.all(secrets.map((name) => cluster.secret(name).catch(tolerate("forbidden"))));
+  return all.flatMap((material) => material?.certificate || []);
 }
 
 /** Whether the pod started with both CAs and its new certificates. Applies while members keep their old certificate. */

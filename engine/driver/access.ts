@@ -15,8 +15,7 @@ export { type Labelling, labellingPort, readOnlyPorts } from "../update";
 export interface PlanReport {
   /** `steps`: the steps that the lines describe. */
   plan(lines: string[], steps?: PlanStep[]): void;
-  /** `afterwards`: the text that replaces the warning in the summary of an update. */
-  warn(line: string, afterwards?: string): void;
+  warn(line: string): void;
 }
 
 /** The ports that a driver supplies. */

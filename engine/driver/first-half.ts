@@ -66,7 +66,7 @@ export async function check(
   await awaitValidity(ports, { news: [ca], olds: [last.ca], key: "tls.ca.generation", dryRun: isPreview });
   const plan = await preview(ports, request, last, ca);
   // An update runs these steps before it checks the second half, whose warning would come too late.
-  if (!isPreview) printWarnings(ports.report, { lockouts: plan.lockouts }, false);
+  if (!isPreview) printWarnings(ports.report, { lockouts: plan.lockouts });
   return plan;
 }
 

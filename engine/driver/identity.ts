@@ -51,6 +51,7 @@ export interface Facts extends Corrections {
   defaultQuota?: string | undefined;
   /** The default for `backup.volume.size`: the stored one, that of an existing PVC, or the one for a new volume. */
   backupSize?: string | undefined;
+  reach?: Pick<EtcdSpec, "service" | "networkPolicy"> | undefined;
 }
 
 interface Claim extends Pick<Facts, "defaultVersion" | "backupSize"> {
@@ -77,7 +78,7 @@ export async function check(ports: DriverPorts & { server?: string }, last: Fact
   const live = early(named.workload());
   const checks = [
     early(checkAtStart("name known", { cluster: named, isNew })),
-    cluster && early(checkAtStart("before any write", { cluster, isNew })),
+    cluster && early(checkAtStart("before any write", { cluster, isNew, reach: last.reach })),
   ];
   const found = spec && early(findExisting(ports, objectsOf(spec), { recorded, before: last.existing, isNew }));
   const corrected = early(findCorrections(ports, last, spec, { owner, recorded }));
@@ -116,6 +117,7 @@ export async function check(ports: DriverPorts & { server?: string }, last: Fact
     defaultVersion: version ?? defaultVersion,
     ...(cluster && { defaultQuota }),
     backupSize: size ?? backupSize,
+    reach: spec ? { service: spec.service, networkPolicy: spec.networkPolicy } : last.reach,
   };
 }
 

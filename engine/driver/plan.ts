@@ -1,6 +1,5 @@
 import {
   accessAfter,
-  applicationOf,
   certificateLines,
   changeLines,
   chosenFlags,
@@ -13,7 +12,16 @@ import {
   showingUnknown,
 } from "../../config";
 import type { Cluster } from "../cluster";
-import { type Cost, costLine, costOf, leaseRisks, lossLines, rollingRestartsIn, stepLines } from "../plan";
+import {
+  type Cost,
+  costLine,
+  costOf,
+  type Lockout,
+  leaseRisks,
+  lossLines,
+  rollingRestartsIn,
+  stepLines,
+} from "../plan";
 import type { Ports } from "../ports";
 import { type ComingUpdate, type Findings, warnOfKnownBugs } from "../update";
 import type { DriverPorts, PlanReport } from "./access";
@@ -33,19 +41,17 @@ interface PlanRequest extends Omit<ComingUpdate, "steps"> {
   sketch?: EtcdSpec | undefined;
   /** See `isRollback`. */
   lastCas?: NamedCas | undefined;
-  /** In an update: the lockouts that are left, if its first half has already warned of the others. */
-  left?: Pick<Findings, "lockouts">;
 }
 
 /** Reports the plan of a whole update, with its warnings and its cost. */
 export async function reportPlan(
   cluster: Cluster<DriverPorts<Ports>>,
   found: Findings,
-  { isPreview, sketch, left, lastCas, ...update }: PlanRequest,
+  { isPreview, sketch, lastCas, ...update }: PlanRequest,
 ): Promise<PlanSummary> {
   const { ports, spec } = cluster;
   const summary = summarizePlan(found, update.previous, spec);
-  printWarnings(ports.report, isPreview ? summary : { ...summary, ...left }, isPreview);
+  printWarnings(ports.report, summary);
   await warnOfKnownBugs(cluster, { ...update, steps: summary.steps });
   if (!isPreview) return summary;
   const shown = { ...summary, isRollback: isRollback(summary.steps, update.previous, spec, lastCas) };
@@ -126,11 +132,13 @@ function headline({ steps, cost, isRebuild, isRollback }: PlanSummary): string {
 function clientLines(plan: PlanSummary, previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
   const { steps, cost, outage, lockouts = [] } = plan;
   const restarted = steps.flatMap((step) => (step.kind === "restart-application" ? step.application : []));
-  const isAnyLikely = outage !== undefined || lockouts.some(({ warning }) => warning);
+  const isAnyLikely = outage !== undefined || lockouts.some(isLikely);
   const risks = [
     ...(outage ? [outage] : []),
-    ...lockouts.map(({ summary, besideOthers = summary }) => (isAnyLikely ? besideOthers : summary)),
-    ...(lockouts.some(({ kind, warning }) => kind === "ca" && warning) ? undeclaredClients(spec) : []),
+    ...lockouts.flatMap(({ summary, besideOthers = summary, advice }) => [
+      isAnyLikely ? besideOthers : summary,
+      ...(advice ? [`  ${advice}`] : []),
+    ]),
     ...(previous ? configRisks(previous, spec) : []),
     ...httpPortRisks(plan, previous),
     ...(cost.replacesData ? ["all clients lose the writes that are newer than the restored data"] : []),
@@ -141,7 +149,7 @@ function clientLines(plan: PlanSummary, previous: EtcdSpec | undefined, spec: Et
   const awaitsClients =
     spec.tls?.pauseCAChange && previous?.tls && steps.some(({ kind }) => kind === "add-ca" || kind === "drop-ca");
   const keepsOld =
-    !lockouts.some(({ kind, warning }) => warning && kind !== "tokens") &&
+    !lockouts.some((each) => isLikely(each) && each.kind !== "tokens") &&
     steps.some(({ kind }) => kind === "await-serving");
   return [
     ...(risks.length === 0 && previous ? [nobody] : risks),
@@ -167,12 +175,8 @@ function historyLines(previous: EtcdSpec, spec: EtcdSpec): string[] {
   return [`clients can no longer read or watch revisions that are older than ${age}`];
 }
 
-/** These clients' pods may run somewhere that the preview does not check. */
-function undeclaredClients({ tls }: EtcdSpec): string[] {
-  const declared = (tls?.applications ?? []).filter(({ restart, reloads }) => restart?.length || reloads);
-  const others = (tls?.clients ?? []).filter(({ alias }) => !declared.some((each) => each.alias === alias));
-  const names = others.map(({ alias }) => applicationOf(alias)).join(", ");
-  return names ? [`${keyName("tls.clients")} has neither \`restart\` nor \`reloads\` for ${names}`] : [];
+function isLikely({ kind, besideOthers }: Lockout): boolean {
+  return besideOthers === undefined && kind !== "unseen";
 }
 
 function configRisks(previous: EtcdSpec, spec: EtcdSpec): string[] {
@@ -195,15 +199,10 @@ function isMereAnnotation(path: string, { service }: EtcdSpec): boolean {
   return path.startsWith("service.annotations") && !(service?.type === "LoadBalancer" && path.includes("/"));
 }
 
-/**
- * Prints the warnings, starting with loss of access. An update's summary replaces a lockout warning with
- * who lost access.
- */
+/** Prints the warnings, starting with loss of access. */
 export function printWarnings(
   report: Pick<PlanReport, "warn">,
   { warnings = [], lockouts = [] }: Pick<Findings, "warnings" | "lockouts">,
-  isPreview: boolean | undefined,
 ): void {
-  for (const line of new Set([...lockouts.flatMap(({ warning }) => warning ?? []), ...warnings]))
-    report.warn(line, isPreview ? undefined : lockouts.find(({ warning }) => warning === line)?.summary);
+  for (const line of new Set([...lockouts.flatMap(({ warning }) => warning ?? []), ...warnings])) report.warn(line);
 }

@@ -187,6 +187,7 @@ export async function previewSecondHalf(
     spec,
     owner,
     isRebuilt: whole.isRebuilt,
+    isRepair: whole.isRepair,
     passwords: state.passwords,
     finalCas,
     leaves,

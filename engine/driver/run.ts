@@ -58,9 +58,9 @@ export async function runUpdate(
   const whole = (): WholeRequest => rebuilding({ ...asked, state: applier.state }, rebuild);
   const previous = previousOf(whole());
   const current = (): UpdatePlan | undefined => (applier.hasApplied || rebuild ? undefined : plan);
-  const firstRecord = spec.tls && (await runFirstHalf(ports, whole(), applier, current()?.first));
+  const { firstRecord, isRepair } = spec.tls ? await runFirstHalf(ports, whole(), applier, current()?.first) : {};
   const { request, operation, tokens, holdsServer } =
-    (!firstRecord && current()?.second) || (await previewSecondHalf(viewOf(ports), whole(), true));
+    (!firstRecord && current()?.second) || (await previewSecondHalf(viewOf(ports), { ...whole(), isRepair }, true));
   const { steps } = await runRollout(ports, { ...request, planned: operation, tokens, firstRecord }, previous);
   const workload = (): Promise<KubeObject> =>
     cluster.despiteOutage(() => settledWorkload(new Cluster(viewOf(ports), spec), request));
@@ -92,18 +92,18 @@ async function runFirstHalf(
   whole: WholeRequest,
   applier: Applier,
   planned: firstHalf.Plan | undefined,
-): Promise<UpdateRecord | undefined> {
+): Promise<{ firstRecord?: UpdateRecord | undefined; isRepair?: true | undefined }> {
   const { spec, owner } = whole;
   const cluster = new Cluster(ports, spec);
   await awaitOwnIssuer(cluster);
   const request = { spec, owner, previous: previousOf(whole), passwords: whole.state.passwords };
-  const { isDue, facts, staleTokens } =
+  const { isDue, facts, staleTokens, isRepair } =
     planned ?? (await firstHalf.preview(viewOf(ports), request, applier.state.trust));
   const outcome = isDue ? await firstHalf.run(ports, { ...request, staleTokens }) : undefined;
   if (outcome) await applier.note({ trust: { ...facts, settled: outcome.finalCas } });
   if (spec.tls?.secrets) for (const { alias } of spec.tls.certificates) await copyGiven(cluster, alias);
   else await applier.applyCertificates();
-  return outcome;
+  return { firstRecord: outcome, isRepair };
 }
 
 /** Deletes unused Secrets, each only if it is ours, its Certificate is gone, and no member mounts it. */

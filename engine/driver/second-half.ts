@@ -67,11 +67,14 @@ export async function check(ports: DriverPorts, request: Request, checking: Chec
   const cluster = new Cluster(ports, spec);
   const defaults = early(readPodDefaults(cluster));
   const preview = checking.isReadOnly ? previewReadOnly : previewRollout;
-  const own = await preview(withoutMember(ports, checking.learner), request, await previousOf(cluster, request));
+  const own = await preview(
+    withoutMember(ports, checking.learner),
+    { ...request, isRepair: first?.isRepair },
+    await previousOf(cluster, request),
+  );
   const joined = joinHalves(first, own);
-  const left = { lockouts: joined.lockouts?.slice(first?.lockouts?.length) };
   const lastCas = namedCas(checking.lastCas);
-  const summary = await reportPlan(cluster, joined, { previous: last, isPreview, sketch, left, lastCas });
+  const summary = await reportPlan(cluster, joined, { previous: last, isPreview, sketch, lastCas });
   const { steps } = summary;
   const getsNewTemplate = steps.some(({ kind }) => kind === "template" || kind === "start-over");
   return {

@@ -41,3 +41,5 @@ export function awaitIssued(ports: KubePorts, spec: EtcdSpec, alias: LeafAlias):
     return done?.certificate && done.key ? { done } : "it has no certificate yet";
   });
 }
+
+export { assertCopiesKeepAccess } from "../update";

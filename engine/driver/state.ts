@@ -26,7 +26,9 @@ export interface UpdateState {
 }
 
 /** An update that runs in one process. */
-export interface WholeRequest extends RebuildRequest, Pick<RolloutRequest, "spec" | "owner" | "isRebuilt"> {
+export interface WholeRequest
+  extends RebuildRequest,
+    Pick<RolloutRequest, "spec" | "owner" | "isRebuilt" | "isRepair"> {
   state: UpdateState;
   /** Whether the members form a new cluster, so that the last config says nothing about them. */
   isNew?: boolean | undefined;

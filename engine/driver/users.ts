@@ -104,7 +104,8 @@ async function reportUsers(
   const notes = found.steps.some(({ kind }) => kind === "enable") ? [LOCK] : [];
   if (isPreview) report.plan([...stepLines(own), ...notes], own);
   const isTold = whole?.lockouts?.some(({ kind }) => kind === lockout?.kind);
-  if (lockout?.warning && !isTold) report.warn(lockout.warning, isPreview ? undefined : lockout.summary);
+  if (lockout?.warning && !isTold) report.warn(lockout.warning);
+  else if (lockout && !isTold) report.plan([lockout.advice!]);
   for (const user of found.passwordless) report.warn(takesNoPassword(user));
   return own;
 }

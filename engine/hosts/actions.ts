@@ -24,7 +24,10 @@ import {
 } from "./tls";
 
 /** An update of hosts. */
-export interface HostsRequest extends HostsClaim, HandedTls, Pick<UpdateRequest, "planned" | "revocations"> {
+export interface HostsRequest
+  extends HostsClaim,
+    HandedTls,
+    Pick<UpdateRequest, "planned" | "revocations" | "createsCaKey"> {
   /** The name of the process that runs the update; see `UpdateRequest`. */
   holder?: string;
   /** With `tls.pauseCAChange`: a server certificate from each previous generation of `tls.ca`. */
@@ -40,7 +43,7 @@ export interface HostsRequest extends HostsClaim, HandedTls, Pick<UpdateRequest,
   program?: Record<string, unknown> | undefined;
   /** Only while `adopt` is true: the common name of the client certificate that the program issues. */
   ownClientName?: string | undefined;
-  /** The differences that an adoption may make. */
+  /** The differences that an adoption may make, and the clients that may lose access. */
   acceptChanges?: string[] | undefined;
   /** Whether an existing CA signs the certificates. */
   hasCaKey?: boolean | undefined;

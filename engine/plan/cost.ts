@@ -27,9 +27,13 @@ export interface Lockout {
   workloads: string[];
   /** Who is affected, in one line. */
   summary: string;
-  /** Replaces `summary` if that is only true when nobody else loses access. */
+  /** Set if nothing suggests that the lockout will happen. Replaces `summary` if somebody else loses access. */
   besideOthers?: string;
-  /** Absent if nothing suggests that the lockout will happen. */
+  /** How to keep the clients that the preview cannot see. */
+  advice?: string;
+  /** For the end of the update: who has lost access. Absent if no known client has. */
+  outcome?: string;
+  /** What the user must do for them. */
   warning?: string;
 }
 

@@ -87,6 +87,8 @@ export interface Ledger {
   newest?: string | undefined;
   /** Users that updates have deleted, and that neither a snapshot nor an older config may bring back. */
   deletedUsers?: string[] | undefined;
+  /** The entries of `acceptChanges` that are used up, each with a hash of the change that used it. */
+  accepted?: Record<string, string> | undefined;
   /** The uids of the members' pods that ran when access was last removed. Their open watches last until they restart. */
   mustRestart?: string[] | undefined;
   /** Workloads that must restart because an update invalidates their tokens, with the time when that began (RFC 3339). */

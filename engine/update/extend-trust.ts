@@ -1,6 +1,6 @@
-import type { EtcdSpec } from "../../config";
+import { classify, type EtcdSpec } from "../../config";
 import { trustRevision } from "../../manifests";
-import type { UpdateRequest } from "../action";
+import { hasTlsMembers, type UpdateRequest } from "../action";
 import { Cluster, early, FatalError, type KubeCluster, type UpdateRecord } from "../cluster";
 import { removeAccess } from "../operations/remove-access";
 import type { KubePorts } from "../ports";
@@ -8,12 +8,14 @@ import { awaitAddedPodObjects } from "../scheduling";
 import { assertGivenSecrets, hasEndingAnchor, type LeafRequest, sourceOf, toleratedOutages } from "../sources";
 import { restoreBundle } from "../tls";
 import { noteStaleTokens } from "../users";
+import { casNotIn, type Trust } from "../x509";
 import { checkAtStart } from "./checks/run";
 import { type Execution, execute } from "./execution";
 import { planAhead, runAfterFailedCreation } from "./failed-creation";
 import { type Findings, withLockouts, withPlan } from "./findings";
-import { findLockouts } from "./lockout";
+import { findLosses, judgeLosses, repairs } from "./lockout";
 import { beforeCertificates } from "./order";
+import { Planner } from "./planner";
 import { readAheadOfCertificates } from "./read-ahead";
 import { relabelKeptObjects } from "./relabel";
 import { planTokens } from "./tokens";
@@ -52,7 +54,7 @@ export interface TrustOutcome extends UpdateRecord {
 export async function previewTrust(ports: KubePorts, request: TrustRequest): Promise<TrustPreview> {
   const { spec } = request;
   const cluster = new Cluster(ports, spec);
-  const begun = early(planAhead(ports, request, request.previous));
+  const begun = early(planAhead(ports, { ...request, isFirstHalf: true }, request.previous));
   const outages = early(toleratedOutages(cluster));
   await checkAtStart("before first half", { cluster, previous: request.previous });
   const { planner, attempt } = await begun;
@@ -60,11 +62,12 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
   const { bundle } = await planner.live();
   await planner.check("first half begins");
   const finalCas = await beforeCertificates(planner);
-  const [lockouts, { lockout, work }] = await Promise.all([
-    findLockouts(planner, finalCas),
+  const [losses, { lockout, work }] = await Promise.all([
+    findLosses(planner, finalCas),
     planTokens(planner),
     planner.check("first half planned"),
   ]);
+  const lockouts = await judgeLosses(planner, losses);
   const { findings } = planner;
   const isKnown = finalCas !== undefined && finalCas.coming === undefined;
   // The second half also begins by removing access, and does not depend on the issuer's answer.
@@ -78,6 +81,7 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
     ...(work.hit.length > 0 && { staleTokens: work.hit }),
     ...(isKnown && { finalCas: finalCas.pem! }),
     ...(isProvisional && { isProvisional }),
+    ...((await repairs(planner)) && { isRepair: true }),
     ...(attempt && { startsOver: true }),
     unfinished: changes || (finalCas === undefined && (await willIssue(cluster, { previous, finalCas: bundle?.pem }))),
   };
@@ -109,7 +113,7 @@ async function runFirstHalf(execution: Execution, request: TrustRequest): Promis
   await assertGivenSecrets(cluster as KubeCluster, request.previous);
   await relabelKeptObjects(execution);
   await noteStaleTokens(cluster as KubeCluster, request.staleTokens);
-  const finalCas = (await beforeCertificates(execution))!.pem!;
+  const finalCas = (await beforeCertificates(execution, (found) => refuseUnforeseen(execution, found)))!.pem!;
   // Somebody may have deleted the trust bundle in the meantime.
   await restoreBundle(execution);
   const caBundle = (await execution.look()).bundle?.pem;
@@ -119,4 +123,23 @@ async function runFirstHalf(execution: Execution, request: TrustRequest): Promis
       `the trust bundle of ${request.spec.name} was deleted during the update. Run the update again, which recreates it`,
     );
   return { caBundle, revision: trustRevision(caBundle), finalCas, ...journal.record() };
+}
+
+/** An issuer such as Vault shows a new CA only when it signs, so the preview could not tell who loses access. */
+async function refuseUnforeseen(execution: Execution, found: Trust): Promise<void> {
+  const { cluster, request, previous } = execution;
+  const { issuer, issuerRef, pauseCAChange } = request.spec.tls!;
+  const { observation, bundle } = await execution.look();
+  if (issuer || !issuerRef || pauseCAChange || !hasTlsMembers(observation)) return;
+  if (casNotIn(found, bundle).length === 0 || classify(previous, request.spec).issuerChanged) return;
+  const judge = async (): Promise<unknown> => {
+    const planner = new Planner(cluster, { ...request, isFirstHalf: true }, previous);
+    const losses = await findLosses(planner, found);
+    // `previous` may be older than the last update, and the preview has judged all other changes.
+    return judgeLosses(
+      planner,
+      losses.filter(({ cause }) => cause.kind === "ca" || cause.kind === "secret/members"),
+    );
+  };
+  await cluster.retry("the clients to be read", judge);
 }

@@ -15,6 +15,8 @@ export interface Findings {
   lockouts?: Lockout[] | undefined;
   /** An outage that already affects clients before the update, and its cause. */
   outage?: string;
+  /** Whether the first half ends an outage, so that nobody needs to accept a loss of access. */
+  isRepair?: true | undefined;
   /** Whether the update may have steps that this preview could not see. */
   isPartial?: true;
   /** Whether a cluster that has lost all its data is created again. */
@@ -60,6 +62,7 @@ export function joinHalves(first: Findings | undefined, second: Findings): Findi
     warnings: [...(first.warnings ?? []), ...(second.warnings ?? [])],
     lockouts: [...lockouts, ...further],
     ...(leaderNote && { leaderNote }),
+    ...(first.isRepair && { isRepair: true }),
     ...(second.outage && { outage: second.outage }),
   };
 }

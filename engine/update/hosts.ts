@@ -46,7 +46,7 @@ import { anchorsOf, certificatesOf, type Trust } from "../x509";
 import { checkAtStart, withStopChecks } from "./checks/run";
 import { Execution } from "./execution";
 import { withLockouts } from "./findings";
-import { findLockouts } from "./lockout";
+import { findLosses, judgeLosses } from "./lockout";
 import { beforeCertificates, reconcileHosts } from "./order";
 import { Planner } from "./planner";
 import { type Outcome, outcomeOf, type Preview, previewOf } from "./rollout";
@@ -182,8 +182,8 @@ export async function previewHosts(
     return result;
   });
   const handed = { leaves: isEarly ? undefined : held.request.leaves, ownServer: request.ownServer };
-  const lockouts = presence.start === "continue" && (await findLockouts(planner, givenTrust(request), handed));
-  return { ...withLockouts(preview, lockouts || {}), discards: presence.discards };
+  const losses = presence.start === "continue" ? await findLosses(planner, givenTrust(request), handed) : [];
+  return { ...withLockouts(preview, await judgeLosses(planner, losses)), discards: presence.discards };
 }
 
 /** Returns undefined if the CA does not exist yet. */
@@ -228,7 +228,9 @@ function updateRequest(spec: EtcdSpec, request: HostsRequest): UpdateRequest {
     ...(root && { client: { generation: root.generation, certificate: client?.certificate } }),
     ...applications,
   };
-  return { spec, owner, planned, revocations, clients: { now, before, members, areSupplied } };
+  const { acceptChanges, createsCaKey } = request;
+  const clients = { now, before, members, areSupplied };
+  return { spec, owner, planned, revocations, clients, acceptChanges, createsCaKey };
 }
 
 function previousOf({ start }: ClusterPresence, earlier: EarlierHosts | undefined): EtcdSpec | undefined {

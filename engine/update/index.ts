@@ -6,6 +6,7 @@ export { type Findings, joinHalves } from "./findings";
 export { assertSamePlace, carryOutHosts, type EarlierHosts, previewHosts } from "./hosts";
 export { type ComingUpdate, warnOfKnownBugs } from "./known-bugs";
 export { type Labelling, labellingPort } from "./labelling-port";
+export { assertCopiesKeepAccess } from "./late-copies";
 export { overriding } from "./overriding";
 export { keepFromPruning, unprunedPort } from "./pruning";
 export { readAhead } from "./read-ahead";

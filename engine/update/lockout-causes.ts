@@ -1,21 +1,33 @@
 import type { X509Certificate } from "node:crypto";
-import { classify, type EtcdSpec, keyName, qualifiedClientName, roleOf } from "../../config";
+import {
+  admittedNames,
+  classify,
+  type EtcdSpec,
+  heldSecretName,
+  keyName,
+  qualifiedClientName,
+  roleOf,
+} from "../../config";
 import { allowedNamesOf, finalStage, stageOf } from "../../manifests";
 import type { Planning } from "../action";
-import { startedWithNewFiles, type VisibleClient } from "../applications";
+import { createdAt, startedWithNewFiles, type VisibleClient } from "../applications";
 import { isOnKubernetes, type Observation } from "../cluster";
 import { changesSource, keepsOldServerCert, replacesServerCa, servesOldServerCert } from "../tls";
 import {
   casNotIn,
   certificatesBeyond,
   certificatesOf,
+  chainsTo,
+  coversName,
   describeOldCas,
   inOneLine,
+  namesAndKeyOf,
   type Trust,
   unionOfKnown,
 } from "../x509";
-import { type Cause, cannotPause, usesOurFiles, usesPlaintext, usesTls } from "./narrowing/cause";
+import { type Cause, cannotPause, cannotTell, usesOurFiles, usesPlaintext, usesTls } from "./narrowing/cause";
 import { givenUserCauses, type Handed, readServerChange, serverCauses } from "./narrowing/certificates";
+import { certificatesOfPod, declarations, earlierEntries, undeclaredEntries } from "./narrowing/known-clients";
 import { networkCauses } from "./narrowing/network";
 import { flagCauses, protocolCauses } from "./narrowing/protocol";
 import { revocationCauses } from "./narrowing/revocations";
@@ -31,15 +43,15 @@ interface Found {
   servedNames?: string[] | undefined;
 }
 
-/** Finds the changes that may lock clients out. Compares with the running members, so a resumed update warns again. */
+/** Finds the changes that may lock clients out. Compares with the running members, so a resumed update finds them again. */
 export async function findCauses(planning: Planning, trust: ComingTrust, handed: Handed): Promise<Found> {
   const {
     previous,
     request: { spec },
   } = planning;
-  const [{ observation }, pauses] = await Promise.all([planning.live(), willPause(planning, trust)]);
+  const [{ observation, bundle }, pauses] = await Promise.all([planning.live(), willPause(planning, trust)]);
   if (!observation.workload || planning.review.ends) return { causes: [] };
-  const scheme = schemeCauses(observation, spec);
+  const scheme = schemeCauses(planning, observation);
   const servesTls = observation.pods.some(({ annotations }) => (stageOf(annotations)?.client ?? "plain") !== "plain");
   const others = previous
     ? [
@@ -57,12 +69,14 @@ export async function findCauses(planning: Planning, trust: ComingTrust, handed:
     givenUserCauses(observation, spec, handed),
     secretCauses(planning, earlierSpecs(planning), { pauses, changesCa }),
   ]);
+  const cas = `${bundle?.pem ?? ""}\n${trust?.pem ?? ""}`;
   const causes = [
     ...scheme,
     ...ca,
-    ...authCauses(observation, spec),
+    ...authCauses(observation, spec, cas),
     ...commonNameCauses(observation, spec),
-    ...nameCauses(observation, spec),
+    ...nameCauses(observation, spec, cas),
+    ...gatewayCauses(planning, observation),
     ...(server && !(await keepsServer(planning, trust)) ? serverCauses(server, old, spec) : []),
     ...(servesTls ? protocolCauses(observation, spec, server?.served.key) : []),
     ...user,
@@ -113,7 +127,11 @@ async function lacksOurCertificate(client: VisibleClient): Promise<boolean> {
   return client.leaves.length === 0 && usesTls(client);
 }
 
-function schemeCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
+function schemeCauses(planning: Planning, { pods }: Observation): Cause[] {
+  const {
+    previous,
+    request: { spec },
+  } = planning;
   const wanted = finalStage(spec).client;
   if (wanted === "bridge" || pods.every(({ annotations }) => (stageOf(annotations)?.client ?? wanted) === wanted))
     return [];
@@ -123,8 +141,11 @@ function schemeCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
         kind: "scheme",
         change: "members stop serving TLS",
         victims: "clients that use https:// or mount the certificates",
-        fix: `keep ${keyName("tls")}, with \`${keyName("tls.client.alsoPlaintext")}: true\`, until they have moved to http://`,
+        fix: `keep ${keyName("tls")}, with \`${keyName("tls.client.alsoPlaintext")}: true\`, until they have moved to http:// and mount no certificate`,
         hits: usesTls,
+        proves: async (client) => client.needsOurFiles || (await client.endpoints()).some((each) => each.usesTls),
+        // Only now do they have a way to connect without TLS.
+        entries: previous?.tls && !previous.tls.client.alsoPlaintext ? earlierEntries(planning) : [],
       },
     ];
   return [
@@ -158,6 +179,8 @@ async function caCauses(planning: Planning, trust: ComingTrust): Promise<Cause[]
       ...(previous?.tls?.pauseCAChange && {
         fix: `restart them before you remove \`${keyName("tls.pauseCAChange")}: true\``,
       }),
+      // Removing the key says that the clients have moved. The first half may already have stored its removal.
+      ...((previous?.tls?.pauseCAChange || planning.request.isFirstHalf) && { entries: [], hitsAll: false }),
       victims: "clients that have not loaded both CAs and their new certificate",
       hits: async (client) =>
         keepsOldFiles(client) && !(isOnKubernetes(cluster) && (await startedWithNewFiles(cluster, client))),
@@ -166,32 +189,43 @@ async function caCauses(planning: Planning, trust: ComingTrust): Promise<Cause[]
 }
 
 /**
- * An issuer such as Vault reveals its CA only when it signs. That alone is no reason to warn when certificates are
+ * An issuer such as Vault reveals its CA only when it signs. That alone is no reason to expect a new CA when certificates are
  * merely rotated or reissued with other names.
  */
 function unknownCa(planning: Planning): Cause {
   const { spec } = planning.request;
-  const { kind, caMayChange, changes } = classify(planning.previous, spec);
+  const { kind, caMayChange, issuerChanged, changes } = classify(planning.previous, spec);
   const keepsIssuer = spec.tls?.issuerRef && !spec.tls.issuer && !caMayChange;
   const endsPause = changes.some(({ path }) => path === "tls.pauseCAChange");
   const isRoutine = keepsIssuer && !endsPause && (kind === "rotate" || kind === "reissue");
   const onlyIf = isRoutine ? "the issuer now signs with another CA" : undefined;
-  return { ...newCa(planning), change: "the CA may change", isUncertain: true, onlyIf };
+  const cause = { ...newCa(planning), onlyIf };
+  if (planning.request.createsCaKey) return cause;
+  // Without a sign of a new CA, the update decides once it knows the CA, before it changes a member.
+  const unproven = !issuerChanged && { proves: cannotTell, entries: [], hitsAll: false };
+  return { ...cause, change: "the CA may change", isUncertain: true, ...unproven };
 }
 
-function newCa({ previous, request: { spec } }: Planning): Cause {
+function newCa(planning: Planning): Cause {
+  const {
+    previous,
+    request: { spec },
+  } = planning;
   const fix = `set \`${keyName("tls.pauseCAChange")}: true\` until they have loaded the new files`;
   // If the certificate source changes, a restart is not enough: the pods must mount different Secrets.
-  const canRestart = !spec.tls!.secrets && !changesSource(previous, spec);
+  const canRestart = !spec.hosts && !spec.tls!.secrets && !changesSource(previous, spec);
   return {
     kind: "ca",
     change: "the CA changes",
     victims: "clients that neither restart nor reload their certificates",
     fix,
-    fixForPods: (hit) =>
-      canRestart && hit.every(({ isRestartable }) => isRestartable)
-        ? `list the workloads in \`${keyName("tls.clients")}[].restart\`, or ${fix}`
+    otherwise: "no known client loses access, but any other must restart or reload its certificates",
+    fixFor: (pods, entries) =>
+      canRestart && pods.length + entries.length > 0 && pods.every(({ isRestartable }) => isRestartable)
+        ? `${declarations(pods, entries)}, or ${fix}`
         : undefined,
+    entries: undeclaredEntries(planning),
+    hitsAll: spec.hosts !== undefined && !previous,
     hits: keepsOldFiles,
   };
 }
@@ -203,7 +237,12 @@ function forClients({ pods }: Observation, bundle: Trust | undefined): Trust | u
 }
 
 /** The server keeps its CA, but members will reject client certificates from another CA that is being dropped. */
-function droppedCas({ cluster, previous }: Planning, bundle: Trust | undefined, { pem = "", coming }: Trust): Cause[] {
+async function droppedCas(
+  planning: Planning,
+  bundle: Trust | undefined,
+  { pem = "", coming }: Trust,
+): Promise<Cause[]> {
+  const { cluster, previous } = planning;
   const isRenewed = (ca: X509Certificate): boolean =>
     (coming?.keepsKey === true && coming.subject === inOneLine(ca.subject)) ||
     certificatesOf(pem).some(({ subject, publicKey }) => subject === ca.subject && publicKey.equals(ca.publicKey));
@@ -217,6 +256,15 @@ function droppedCas({ cluster, previous }: Planning, bundle: Trust | undefined, 
       ? `keep the CA in \`${keyName("tls.trustedCAs")}\``
       : `set \`${keyName("tls.pauseCAChange")}: true\``;
   const cas = describeOldCas(gone, { pem, coming });
+  const hasOnlyGone = async (client: VisibleClient): Promise<boolean> => {
+    const own = await certificatesOfPod(client, bundle?.pem);
+    return own.length > 0 && !own.some((each) => chainsTo(each.pem, pem));
+  };
+  // If a rotation is reverted, only the pods that have started since it began can have a certificate of its CA.
+  const isHeld = isOnKubernetes(cluster) && servesOldServerCert((await planning.live()).observation);
+  const held = isHeld ? await cluster.get("v1", "Secret", heldSecretName(cluster.spec)) : undefined;
+  const hasMoved = ({ startedAt }: VisibleClient): boolean => !held || startedAt > createdAt(held);
+  const revertsPause = previous?.tls?.pauseCAChange && classify(previous, cluster.spec).issuerChanged;
   return [
     {
       kind: "ca",
@@ -224,12 +272,14 @@ function droppedCas({ cluster, previous }: Planning, bundle: Trust | undefined, 
       victims: `clients with certificates from ${cas}`,
       fix: `${keep} until they have other certificates`,
       hits: wasListed ? lacksOurCertificate : keepsOldCertificate,
+      proves: wasListed ? hasOnlyGone : hasMoved,
+      entries: revertsPause ? undeclaredEntries(planning) : [],
       isUncertain: true,
     },
   ];
 }
 
-function authCauses({ liveTls, lastTls }: Observation, { tls }: EtcdSpec): Cause[] {
+function authCauses({ liveTls, lastTls }: Observation, { tls }: EtcdSpec, cas: string): Cause[] {
   if (tls!.client.auth === "none" || ![liveTls, lastTls].some((each) => each?.client?.auth === "none")) return [];
   return [
     {
@@ -238,6 +288,7 @@ function authCauses({ liveTls, lastTls }: Observation, { tls }: EtcdSpec): Cause
       victims: "clients without a certificate",
       fix: `keep \`${keyName("tls.client.auth")}: none\` until they have one`,
       hits: lacksOurCertificate,
+      proves: async (client) => (await certificatesOfPod(client, cas)).length === 0,
       isUncertain: true,
     },
   ];
@@ -255,7 +306,7 @@ function commonNameCauses({ liveTls, cluster }: Observation, { tls }: EtcdSpec):
   return [{ kind: "auth", change, victims, fix, hits: lacksOurCertificate, isUncertain: true }];
 }
 
-function nameCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
+function nameCauses({ pods }: Observation, spec: EtcdSpec, cas: string): Cause[] {
   const { tls } = spec;
   const wanted = tls!.client.allowedNames;
   if (!wanted) return [];
@@ -271,6 +322,12 @@ function nameCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
     !tls!.secrets &&
     !keepsUp &&
     leaves.some(({ alias }) => alias === "client" || alias === "metrics-exporter");
+  const keepsOurName = (client: VisibleClient): boolean =>
+    gone.includes(qualifiedClientName(spec)) && keepsOldFiles(client);
+  const hasOtherNames = async (client: VisibleClient): Promise<boolean> => {
+    const own = (await certificatesOfPod(client, cas)).map(({ leaf }) => namesAndKeyOf(leaf).names);
+    return own.length > 0 && !admittedNames(spec, wanted).some((name) => own.some((names) => coversName(names, name)));
+  };
   const fix = `add the names of their certificates to \`${keyName("tls.client.allowedNames")}\``;
   return [
     {
@@ -278,13 +335,36 @@ function nameCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
       change: isNew ? "members start checking client names" : `members stop admitting ${gone.join(", ")}`,
       victims: "clients whose certificate has no allowed name",
       fix,
-      fixForPods: () =>
-        tls!.secrets ? undefined : `${fix}, or first give them certificates of \`${keyName("tls.clients")}\``,
-      hits: async (client) =>
-        (await lacksOurCertificate(client)) ||
-        lacksName(client) ||
-        (gone.includes(qualifiedClientName(spec)) && keepsOldFiles(client)),
+      fixFor: (pods) =>
+        pods.some(({ leaves }) => leaves.length > 0)
+          ? `first give them certificates of \`${keyName("tls.clients")}\``
+          : undefined,
+      hits: async (client) => (await lacksOurCertificate(client)) || lacksName(client) || keepsOurName(client),
+      // Taking a name off the list removes that client.
+      proves: async (client) => lacksName(client) || keepsOurName(client) || (isNew && (await hasOtherNames(client))),
       isUncertain: true,
+    },
+  ];
+}
+
+/** An entry has no common name so that it can use the HTTP gateway. */
+function gatewayCauses(planning: Planning, { pods }: Observation): Cause[] {
+  const { tls } = planning.request.spec;
+  if (!tls!.client.allowedNames || pods.every(({ annotations }) => allowedNamesOf(annotations))) return [];
+  const earlier = earlierEntries(planning);
+  const entries = (tls!.clients ?? []).flatMap(({ alias, commonName }) =>
+    !commonName && earlier.includes(alias) ? alias : [],
+  );
+  return [
+    {
+      kind: "gateway",
+      change: "a list of allowed names turns etcd's HTTP gateway off",
+      victims: "HTTP gateway clients",
+      fix: `keep \`${keyName("tls.client.allowedNames")}: any\` as long as they use the gateway`,
+      hits: ({ leaves }) => leaves.some(({ alias }) => entries.includes(alias)),
+      entries,
+      isUncertain: true,
+      isOnlyForPods: true,
     },
   ];
 }

@@ -60,11 +60,14 @@ import { shareFieldOwnership } from "./field-managers";
  * Pulumi writes the Certificates between them. A phase with nothing to do adds no steps.
  */
 
+type Judge = (finalCas: Trust) => Promise<void>;
+
 /**
  * The first half: makes members trust the new CA before it signs anything. Returns the CAs that members trust once the
- * whole update is done, or undefined if a preview cannot know them.
+ * whole update is done, or undefined if a preview cannot know them. `judge` gets them before any member does, unless
+ * this is a repair.
  */
-export async function beforeCertificates(update: Update): Promise<Trust | undefined> {
+export async function beforeCertificates(update: Update, judge?: Judge): Promise<Trust | undefined> {
   await update.do(restoreRevocations);
   await update.do(retireCertificates);
   // This half restarts only members that use TLS. Without TLS, one-time requests (such as a restore) can wait for the
@@ -76,7 +79,7 @@ export async function beforeCertificates(update: Update): Promise<Trust | undefi
     await runDueOperations(update, [restore]);
     await bringMembersUp(update);
   } else await runDueOperations(update, [joinOldCluster]);
-  return trustNewCa(update);
+  return trustNewCa(update, judge);
 }
 
 /**
@@ -143,7 +146,7 @@ async function bringMembersUp(update: Update): Promise<void> {
 }
 
 /** Adds the CAs of the new certificates to the trust bundle, then restarts the members, which read it only at startup. */
-async function trustNewCa(update: Update): Promise<Trust | undefined> {
+async function trustNewCa(update: Update, judge: Judge | undefined): Promise<Trust | undefined> {
   await update.do(deleteTestCertificates);
   await restoreBundle(update);
   const finalCas = await update.do(discoverCas, update.request.spec);
@@ -155,6 +158,7 @@ async function trustNewCa(update: Update): Promise<Trust | undefined> {
   ]);
   // If members already reject each other, the new CA has signed, and the repair must not wait.
   if (!brokenTrust?.repair) await update.check("before trusting CAs", finalCas);
+  if (!brokenTrust && finalCas) await judge?.(finalCas);
   const before = await update.look();
   // Prefer the repair's trust bundle, which leaves out expired CAs.
   const known = brokenTrust?.repair ? { pem: brokenTrust.repair.bundle } : withMissingCas(before.bundle, brokenTrust);

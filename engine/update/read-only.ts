@@ -9,7 +9,7 @@ import { keepsOldServerCert, unlessHidden } from "../tls";
 import type { PlanMoment } from "./checks/moments";
 import { comingRevision, comingRevocations } from "./coming-revision";
 import { withPlan } from "./findings";
-import { findLockouts } from "./lockout";
+import { findLosses, judgeLosses } from "./lockout";
 import { afterCertificates, beforeCertificates } from "./order";
 import { overriding } from "./overriding";
 import { Planner } from "./planner";
@@ -86,9 +86,9 @@ export async function previewReadOnly(
 async function planAll(reading: ReadOnlyPlanner): Promise<Lockout[]> {
   const { spec, finalCas, renewed } = reading.request as RolloutRequest;
   const cas = spec.tls && (await beforeCertificates(reading));
-  const found = await unlessHidden(findLockouts(reading, cas));
+  const losses = await unlessHidden(findLosses(reading, cas));
   await afterCertificates(reading, finalCas === undefined ? cas : { pem: finalCas }, renewed);
-  return found?.lockouts ?? [];
+  return (await judgeLosses(reading, losses ?? [])).lockouts ?? [];
 }
 
 /** Warns about config keys that can delete data. This preview cannot plan their steps, so they would look harmless. */

@@ -11,7 +11,7 @@ import { comingRevision, comingRevocations } from "./coming-revision";
 import { type Execution, execute } from "./execution";
 import { planAhead, runAfterFailedCreation } from "./failed-creation";
 import { type Findings, withLockouts, withPlan } from "./findings";
-import { findLockouts } from "./lockout";
+import { findLosses, judgeLosses, type Loss } from "./lockout";
 import { beforeCertificates } from "./order";
 import type { Planner } from "./planner";
 import { comingUserSteps, planTokens, restartForTokens, type TokenWork } from "./tokens";
@@ -56,7 +56,7 @@ export async function previewRollout(ports: KubePorts, request: RolloutRequest, 
   // Await this first, because it gives the clearest error if Kubernetes is unreachable.
   await skew;
   const { planner, attempt } = await begun;
-  let lockouts: Promise<Pick<Findings, "lockouts">> | undefined;
+  let losses: Promise<Loss[]> | undefined;
   const planFirstHalf = async (): Promise<Trust | undefined> => {
     const finalCas = request.spec.tls && (await beforeCertificates(planner));
     // TrustBundle's preview shows these steps. Only the resulting state matters here.
@@ -65,7 +65,7 @@ export async function previewRollout(ports: KubePorts, request: RolloutRequest, 
   };
   const firstHalf = async (): Promise<Trust | undefined> => {
     const finalCas = request.finalCas === undefined ? await planFirstHalf() : { pem: request.finalCas };
-    lockouts = early(findLockouts(planner, finalCas));
+    losses = early(findLosses(planner, finalCas));
     return finalCas;
   };
   const preview = await previewOf(
@@ -78,7 +78,8 @@ export async function previewRollout(ports: KubePorts, request: RolloutRequest, 
   );
   const replaced = attempt?.isReplaced ? attempt.workload?.uid : undefined;
   const end = attempt ? { startsOver: { replaced } } : await comingRevision(planner);
-  return { ...withLockouts(preview, await lockouts), ...end, ...(await comingRevocations(planner)) };
+  const lockouts = await judgeLosses(planner, (await losses) ?? []);
+  return { ...withLockouts(preview, lockouts), ...end, ...(await comingRevocations(planner)) };
 }
 
 /** Runs `play`, and builds the preview from what the planner has collected. */

@@ -13,6 +13,7 @@ import { awaitAddedPodObjects } from "../scheduling";
 import { dropSecrets, planFinal, syncMetadata } from "../tls";
 import { noteStaleTokens } from "../users";
 import type { Trust } from "../x509";
+import { useUpAcceptance } from "./acceptance";
 import { Execution } from "./execution";
 import { tidyUp, withoutLateStamps } from "./late-changes";
 import { afterCertificates } from "./order";
@@ -76,6 +77,7 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
       journal.condition("UpdateDatabase", `every member matches the spec${pause}`);
     }
     if (tokens) await running.do(restartForTokens, tokens);
+    await useUpAcceptance(running);
     const kind = changed === "none" ? planned : changed;
     journal.succeeded(kind);
     return kind;

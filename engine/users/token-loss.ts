@@ -7,6 +7,7 @@ import { type Holders, readHolders } from "./token-holders";
 import { readSigning, signingOf } from "./token-signing";
 
 const MAX_NAMES = 8;
+const PAGE = "See docs/clients.md#passwords-and-tokens";
 
 /** The effect of a list of steps on clients that use passwords. */
 export interface TokenLoss {
@@ -75,17 +76,22 @@ function lockoutOf(events: TokenEvent[], { users, unlisted }: Holders): Lockout 
   if (losing.length === 0) return undefined;
   const { cause, hangs } =
     events.find((event) => event.hangs) ?? events.find(({ user }) => user === undefined) ?? events[0]!;
-  const effect = hangs
-    ? "Requests with an old token then time out, even for clients that sign in again after an error: restart these clients"
-    : "Clients that do not sign in again lose their leases and watches: restart them";
   const shown = losing
     .slice(0, MAX_NAMES)
     .map((name) => (unlisted.includes(name) ? `${name} (if it has a password)` : name));
   const names = shown.join(", ") + (losing.length > MAX_NAMES ? ` and ${losing.length - MAX_NAMES} more` : "");
+  const loss = `${cause} invalidates the tokens of the user${losing.length > 1 ? "s" : ""} ${names}`;
   return {
     kind: "tokens",
     workloads: [],
     summary: `clients with a password must sign in again: ${names}`,
-    warning: `${cause} invalidates the tokens of the user${losing.length > 1 ? "s" : ""} ${names}. ${effect} afterwards, or give them certificates instead of passwords. See docs/clients.md#passwords-and-tokens`,
+    // Most libraries sign in again after an error, but these requests get none.
+    ...(hangs && {
+      warning: `${loss}. Requests with an old token then time out, even for clients that sign in again after an error: restart these clients afterwards, or give them certificates instead of passwords. ${PAGE}`,
+    }),
+    outcome: `clients with a password had to sign in again: ${names}`,
+    ...(!hangs && {
+      advice: `${loss}. Restart clients that do not sign in again, or they lose their leases and watches. ${PAGE}`,
+    }),
   };
 }

@@ -36,6 +36,7 @@ const jwt = secret(given.jwt.name, { stringData: pulumi.secret({ "key.pem": give
 const etcd = new EtcdCluster("etcd", {
   name: "etcd", namespace, createNamespace: false, ${small()}
   tls: { clients: [{ name: "orders" }], ...given.tls },
+  acceptChanges: given.acceptChanges,
   auth: { secretName: "root", enabled: true, jwt: { secretName: given.jwt.name, key: "key.pem" }, users: [{ name: "orders", permissions: [{ prefix: "/" }] }] },
 }, { provider, dependsOn: [root, jwt] });
 secret("copy", { data: etcd.client("orders").secretData() });
@@ -167,6 +168,7 @@ function onKubernetes(): void {
         root: { password: second },
         jwt: { name: "jwt-2", key: newJwtKey() },
         tls: { ca: { generation: 2 }, rotate: "leak" },
+        acceptChanges: ["client/orders"],
       });
       await run.outputs.pulumi("preview --diff --save-plan second.json");
       await run.outputs.automation("preview");

@@ -75,7 +75,7 @@ describeOnCluster("one member with a sidecar, open to clients outside", () => {
   });
 
   step(
-    "the plan and its warnings are shown with Pulumi's flags for troubleshooting, and without the engine's log",
+    "the plan is shown with Pulumi's flags for troubleshooting, and without the engine's log",
     async () => {
       const scenario = current();
       const { stack, folder } = scenario;
@@ -92,8 +92,7 @@ describeOnCluster("one member with a sidecar, open to clients outside", () => {
         NODE_OPTIONS: `--require ${JSON.stringify(join(__dirname, "harness/program/no-engine-address.js"))}`,
       };
       const printed = (await stack.preview({ env, asOnTerminal: true })).stdout;
-      for (const text of ["did not take them", "etcd: Plan: ", "etcd: warning: ", "lose access"])
-        expect(printed).toContain(text);
+      for (const text of ["did not take them", "etcd: Plan: ", "lose access"]) expect(printed).toContain(text);
       stack.restoreConfig(saved);
     },
     360_000,

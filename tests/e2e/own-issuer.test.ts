@@ -66,10 +66,17 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
     await copySecret(current(), APPLICATION, "former-orders");
   });
 
+  step("a new generation of the CA is refused for the other proxy, also without a preview", async () => {
+    const { stack } = current();
+    await stack.set({ "etcd:tls.issuer.generation": "2" });
+    await expect(stack.up({ skipPreview: true })).rejects.toThrow(/ETCD_CLIENT_LOCKOUT[\s\S]*"deployment\/unlisted"/);
+    await writeThrough(current(), "unlisted");
+  });
+
   describeChange("a new generation of the CA", step, current, {
     ...OVER_TLS,
     name: "generation",
-    edit: ({ stack }) => stack.set({ "etcd:tls.issuer.generation": "2" }),
+    edit: ({ stack }) => stack.set({ "etcd:acceptChanges[0]": "deployment/unlisted" }),
     around: throughProxy,
     passes: 2,
     renewed: ["server", "peer", "client"],
@@ -101,7 +108,7 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
       name: "remove",
       from: "https",
       to: "http",
-      edit: (each) => each.removeTls(),
+      edit: (each) => each.removeTls().then(() => each.stack.set({ "etcd:acceptChanges[0]": "client/orders" })),
     });
 
     step("leaves no issuer of its own", async () => {

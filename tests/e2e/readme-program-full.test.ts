@@ -61,6 +61,8 @@ describeOnCluster("README's program, in a project with the package installed by 
       const bundle = () => kube().get("v1", "ConfigMap", "etcd-trust-bundle", namespace);
       const before = (await bundle()).data["ca.crt"];
       project.edit({ "issuer: {}": "issuer: { generation: 2 }" });
+      await expect(project.pulumi("up", "--yes")).rejects.toThrow("ETCD_CLIENT_LOCKOUT");
+      project.edit({ '{ name: "checkout" }': '{ name: "checkout", reloads: true }' });
       await project.pulumi("up", "--yes");
       expect((await bundle()).data["ca.crt"]).not.toContain(before);
     },

@@ -29,15 +29,22 @@ test.each([
   ["a pause keeps the Secret of a workload without pods", { ...move, pauses: true }, { ...own, isIdle: true }],
   ["a move with the same CA pauses", { ...sameCa, remedy: 0 }, shared],
   ["there is a remedy for an entry that the new source cannot have", { ...sameCa, remedy: 0 }, own],
-  ["a revert warns of the Secrets of the pause", { ...sameCa, pauses: true, next: "move, and revert at once" }, shared],
+  [
+    "a revert is refused for the Secrets of the pause",
+    { ...sameCa, pauses: true, next: "move, and revert at once" },
+    shared,
+  ],
   ["a pause gives the metrics exporter both CAs", { ...newCa, pauses: true }, exporter],
   ["`restart` is no remedy for a workload that no update restarts", { ...newCa, remedy: 0 }, exporter],
-  ["nor does listing it there remove the warning", newCa, { ...exporter, isDeclared: true }],
+  ["nor does listing it there end the refusal", newCa, { ...exporter, isDeclared: true }],
   [
-    "a revert warns of a listed workload with the server certificate",
+    "a revert is refused for a listed workload with the server certificate",
     { ...newCa, pauses: true, next: "move, and revert at once" },
     { ...server, isDeclared: true, readsCaFile: false },
   ],
+  ["etcd begins to require a user", { from: "issuer a", to: "issuer a", users: "new", replicas: 3 }, exporter],
+  ["members begin to check names", { from: "issuer a", to: "issuer a", names: "new", replicas: 3 }, shared],
+  ["three members have users and names", { ...newCa, replicas: 3, users: "always", names: "always", remedy: 0 }, own],
   ["a pause alone is no remedy for a reader of the members' Secret", { ...newCa, remedy: 0 }, server],
 ])("%s", (_, schedule, application) => live({ ...schedule, applications: [application] }));
 
@@ -55,8 +62,8 @@ test("a Deployment is told of `restart`, and a pause with the same CA mentions n
   const { clients, timeline } = scenario.world;
   clients.deploy("app", "Deployment", "db-client-cert");
   timeline.advance(30_000);
-  const { warnings } = await scenario.faults.run((ports) => preview(ports, tlsSpec(1, { tls: CA_B }), scenario.state));
-  expect(warnings[0]).toContain("clients[].restart");
+  const shown = scenario.faults.run((ports) => preview(ports, tlsSpec(1, { tls: CA_B }), scenario.state));
+  await expect(shown).rejects.toThrow('add `restart: ["deployment/app"]` to an entry of etcd:tls.clients');
   const story = new PromiseStory({ ...sameCa, applications: [] });
   await story.until(tlsSpec(1));
   const paused = await story.once(
@@ -96,7 +103,7 @@ test("the members' Secrets outlive their Certificates, and go with the cluster",
   expect(garbage(world).sort()).toEqual(["db-client-cert", "db-peer-cert", "db-server-cert"]);
 });
 
-test("an application works unless the preview warns of it, and also after each remedy", async () => {
+test("an application keeps its access unless the config names it, and each remedy works", async () => {
   const details = await outcomeOf(fc.property(promiseSchedule, live), 750);
   if (details.failed)
     throw new Error(report("client-promises", details, [JSON.stringify(details.counterexample?.[0])]));

@@ -112,8 +112,8 @@ test("peers and clients that share the server's certificate stay with the old CA
   expectFiles(scenario, "b", undefined, 1);
 });
 
-test("only a CA rotation without a pause warns that clients lose access", async () => {
+test("only a CA rotation without a pause says how to keep clients", async () => {
   const scenario = await after([{ ca: "a" }]);
-  expect((await scenario.preview({ ca: "b" })).lockouts[0].warning).toMatch(/lose access.*pauseCAChange/);
+  expect((await scenario.preview({ ca: "b" })).lockouts[0].advice).toMatch(/the CA changes.*pauseCAChange/);
   for (const goal of [PAUSED, { ca: "a", serial: 2 }]) expect((await scenario.preview(goal)).lockouts).toBeUndefined();
 });

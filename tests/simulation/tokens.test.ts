@@ -14,7 +14,8 @@ const NEW_USER = { auth: { users: [...USERS, { name: "other" }] } };
 const ROTATION = { tls: { rotate: "1" } };
 const ALL = "users app, job";
 
-const aboutTokens = ({ warnings }) => warnings.filter((line) => line.includes("clients.md#passwords-and-tokens"));
+const aboutTokens = ({ warnings, notes = warnings }) =>
+  notes.filter((line) => line.includes("clients.md#passwords-and-tokens"));
 const previewOf = (story, spec) => story.faults.run((ports) => preview(ports, spec, story.state));
 
 /** Returns a function that lists the pods of app that are older than some member's process, or than a change of the users. */
@@ -84,15 +85,17 @@ test.each([
     base: WITH_JWT,
     change: { auth: { users: [APP, JOB, { ...WEB, permissions: [{ key: "a" }] }] } },
   },
-])("$name: one warning, and the workload restarts afterwards", async (row) => {
+])("$name: one line of the plan, and the workload restarts afterwards", async (row) => {
   const { base, change, password, cause = "any user or role", who = ALL, restarts = 1 } = row;
   const story = await PasswordStory.begin(base);
   const stalePods = watchTokens(story, base === WITH_JWT && !change);
   story.world.surroundings.set("StorageClass/fast", { kind: "StorageClass", metadata: { name: "fast" } });
   if (password) story.putPassword(password, "second");
   const result = await update(story, change);
-  for (const run of [result.preview, result])
-    expect(aboutTokens(run)).toEqual([expect.stringContaining(`${cause} invalidates the tokens of the ${who}.`)]);
+  expect(aboutTokens(result.preview)).toEqual([
+    expect.stringContaining(`${cause} invalidates the tokens of the ${who}.`),
+  ]);
+  expect([...result.preview.warnings, ...result.warnings].join()).not.toContain("tokens");
   expect(result.preview.notes.join("\n")).not.toMatch(/no client (loses|is known)/);
   expect([result.restarts, stalePods()]).toEqual([restarts, []]);
   expect(story.application("web").restarts).toBe(change?.tls ? 1 : 0);
@@ -117,12 +120,12 @@ test.each([
   { name: "JWT: a restart", base: WITH_JWT, change: RESTART },
   { name: "JWT: more members", base: WITH_JWT, change: { replicas: 5 } },
   { name: "JWT: another lifetime", base: WITH_JWT, change: { auth: { jwt: { ...JWT, ttl: "1h" } } } },
-])("$name: no warning", async ({ base, change, restarts = 0 }) => {
+])("$name: no word of tokens", async ({ base, change, restarts = 0 }) => {
   const result = await update(await PasswordStory.begin(base), change);
   expect([aboutTokens(result.preview), aboutTokens(result), result.restarts]).toEqual([[], [], restarts]);
 });
 
-test("a new cluster gets no warning", async () => {
+test("a new cluster gets no word of tokens", async () => {
   const story = new PasswordStory(WITH_JWT);
   const result = await story.once(story.spec());
   expect([result.preview, result].flatMap(aboutTokens)).toEqual([]);
@@ -140,21 +143,21 @@ test.each([
   expect(shown.notes).toContain("  clients with a password must sign in again: app");
 });
 
-test("a user whose Secret does not exist yet hides no warning from the plan", async () => {
+test("a user whose Secret does not exist yet hides no lost token from the plan", async () => {
   const story = await PasswordStory.begin(WITH_JWT);
   const spec = story.spec({ auth: { users: [...USERS, { name: "late", secretName: "etcd-late" }] } });
   const { lockouts } = await story.faults.run((ports) => previewRollout(ports, { spec, owner: OWNER }, story.spec()));
   expect(lockouts.map(({ kind }) => kind)).toEqual(["tokens"]);
 });
 
-test.each([undefined, JWT])("a restore gives one warning (jwt: %j)", async (jwt) => {
+test.each([undefined, JWT])("a restore warns only if old tokens make requests hang (jwt: %j)", async (jwt) => {
   const stack = await Stack.running({ tls: true, replicas: 1 });
   for (const [name, secret] of new PasswordStory().world.secrets) stack.world.secrets.set(name, secret);
   await stack.succeed({ auth: { secretName: "etcd-root", enabled: true, users: USERS, jwt } });
   const restore = stack.snapshot();
   const run = await stack.succeed({ restore });
-  expect(aboutTokens(run)).toEqual([expect.stringContaining(ALL)]);
-  expect(aboutTokens(run)[0].includes("Requests with an old token then time out")).toBe(!jwt);
+  const hanging = expect.stringContaining(`${ALL}. Requests with an old token then time out`);
+  expect(aboutTokens({ warnings: run.warnings })).toEqual(jwt ? [] : [hanging]);
 });
 
 test("an issuer that hides its CA does not make the plan say that no client loses access", async () => {

@@ -77,9 +77,14 @@ export interface Subject<P extends Ports = Ports> {
   previous?: EtcdSpec | undefined;
 }
 
+/** The settings of the Services and the NetworkPolicy that decide who reaches the members. */
+export type Reach = Pick<EtcdSpec, "service" | "networkPolicy">;
+
 export interface Start<P extends Ports = Ports> extends Subject<P> {
   /** Whether the driver's state lacks the cluster. */
   isNew: boolean;
+  /** As it was written last, from a driver that writes objects before it checks the first half. */
+  reach?: Reach | undefined;
 }
 
 export interface Status<P extends Ports = Ports> extends Subject<P> {

@@ -16,6 +16,7 @@ import { checkFirstCas, checkLedgerSize, checkLimits } from "./limits";
 import { mentionCutOff, refuseScaledDown, warnInSecondHalf, warnWithoutQuorum } from "./lost-quorum";
 import * as members from "./members";
 import { AFTER_PLAN, BEFORE_PLAN } from "./moments";
+import { checkReach } from "./network";
 import { checkPods } from "./pods";
 import { checkNewIssuers } from "./rekeying";
 import { everywhere, onHosts, onKubernetes, type Row } from "./row";
@@ -32,6 +33,7 @@ export const CHECKS: Row[] = [
   everywhere(checkLimits, "before any write", "before second half"),
   onKubernetes(({ cluster, isNew }) => assertHistoryKept(cluster, isNew), "before any write"),
   onKubernetes(({ cluster }) => assertSecuredFirst(cluster), "before any write"),
+  onKubernetes(checkReach, "before any write"),
   onKubernetes(assertNoStrangers, "before any write", "before first half"),
   onKubernetes(({ cluster, previous }) => assertGivenSecrets(cluster, previous), "before first half"),
   onKubernetes(start.checkNeededObjects, "before second half"),

@@ -1,13 +1,14 @@
-import { keyName } from "../../../config";
+import { keyName, type LeafAlias } from "../../../config";
 import type { VisibleClient } from "../../applications";
 
-/** A change that locks some clients out. The text fields are clauses of the warning. */
+/** A change that locks some clients out. The text fields are clauses of the refusal and of the plan. */
 export interface Cause {
   kind:
     | "scheme"
     | "ca"
     | "auth"
     | "names"
+    | "gateway"
     | "protocol"
     | `${"secret" | "revocation" | "certificate" | "user" | "flag" | "network"}/${string}`;
   change: string;
@@ -16,14 +17,28 @@ export interface Cause {
   /** Replaces the default summary in the plan, which says that the victims lose access. */
   summary?: string;
   fix: string;
-  /** A better fix, if there is one, for these pods in the namespace. */
-  fixForPods?: ((hit: VisibleClient[]) => string | undefined) | undefined;
+  /** Replaces the summary if no known client is affected. */
+  otherwise?: string;
+  /** A better fix, if there is one, for the pods and the entries that are known to lose access. */
+  fixFor?: ((pods: VisibleClient[], entries: LeafAlias[]) => string | undefined) | undefined;
   hits(client: VisibleClient): boolean | Promise<boolean>;
+  /** Narrows `hits` to the pods for which the update stops. It must be false once the user has followed `fix`. */
+  proves?: Cause["hits"] | undefined;
+  /** The entries of `tls.clients` whose applications lose access, wherever they run. */
+  entries?: LeafAlias[] | undefined;
+  /** Whether an entry counts only if no pod reads its Secret. */
+  isJudgedByPods?: true;
+  /** Whether every client loses access, in a cluster that is known to have some. */
+  hitsAll?: boolean;
+  /** Whether the config takes access from these clients by name, so that they need no acceptance. */
+  isAsked?: boolean;
+  /** What the user must do for them after the update. */
+  afterwards?: string | undefined;
   /** Whether a pod that `hits` matches might still keep its access. */
   isUncertain?: boolean;
   /** The condition for the lockout. Set only if nothing suggests that it will happen. */
   onlyIf?: string | undefined;
-  /** Whether only the pods that the preview can see are affected. */
+  /** Whether the plan leaves it out unless it affects a pod or an entry. */
   isOnlyForPods?: true;
 }
 
@@ -52,9 +67,9 @@ export function cannotTell(): boolean {
 }
 
 /** Replaces the advice to pause if the key is set already, and has no effect. */
-export function cannotPause(fix: string): Pick<Cause, "fix" | "fixForPods"> {
+export function cannotPause(fix: string): Pick<Cause, "fix" | "fixFor"> {
   return {
     fix: `${fix}: this update cannot pause, despite \`${keyName("tls.pauseCAChange")}\``,
-    fixForPods: undefined,
+    fixFor: undefined,
   };
 }

@@ -23,9 +23,12 @@ interface Peer {
 /** Lockouts from addresses that disappear, or that some clients may not reach any more. */
 export function networkCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
   if (spec.hosts) return httpCauses(previous, spec);
+  return [...httpCauses(previous, spec), ...memberCauses(previous, spec), ...reachCauses(previous, spec)];
+}
+
+/** Lockouts from the Services and the NetworkPolicy. */
+export function reachCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
   return [
-    ...httpCauses(previous, spec),
-    ...memberCauses(previous, spec),
     ...serviceCauses(previous, spec),
     ...policyCauses(previous.networkPolicy?.clients, spec.networkPolicy?.clients),
   ];

@@ -1,7 +1,9 @@
 import { CIPHER_SUITES, type EtcdSpec, type KeySpec, keyName } from "../../../config";
 import type { MemberTls } from "../../../manifests";
 import type { Observation } from "../../cluster";
+import { coversName, namesAndKeyOf, requestedNamesAndKey } from "../../x509";
 import { type Cause, cannotTell, usesTls } from "./cause";
+import { certificatesOfPod } from "./known-clients";
 
 /** Checks `lastTls` too: after an interrupted update, members may not yet have the settings that the workload records. */
 export function protocolCauses({ liveTls, lastTls }: Observation, spec: EtcdSpec, key: KeySpec | undefined): Cause[] {
@@ -55,12 +57,24 @@ export function flagCauses(before: Flags, after: Flags, hasTls: boolean): Cause[
     hits,
     isUncertain: true,
   });
+  const hasOtherNames: Cause["hits"] = async (client) => {
+    const own = (await certificatesOfPod(client)).map(({ leaf }) => namesAndKeyOf(leaf).names);
+    const known = [...own, ...client.leaves.map((leaf) => requestedNamesAndKey(leaf).names)];
+    return known.length > 0 && !allowed!.some((name) => known.some((each) => coversName(each, name)));
+  };
   const [names, revoked] = ["client-cert-allowed-hostname", "client-crl-file"];
   const allowed = after[names]?.split(",");
   const admitsFewer = allowed && !before[names]?.split(",").every((name) => allowed.includes(name));
   const ofTls = [
     ...(isSet("tls-max-version", "TLS1.2") ? [cause("tls-max-version", "clients that require TLS 1.3")] : []),
-    ...(admitsFewer ? [cause(names, "clients whose certificate has no allowed name", hasOtherCertificate)] : []),
+    ...(admitsFewer
+      ? [
+          {
+            ...cause(names, "clients whose certificate has no allowed name", hasOtherCertificate),
+            proves: hasOtherNames,
+          },
+        ]
+      : []),
     ...(after[revoked] && after[revoked] !== before[revoked]
       ? [cause(revoked, "clients with a revoked certificate")]
       : []),

@@ -1,14 +1,16 @@
-import { keyName, type LeafAlias, leafPath } from "../../../config";
+import { applicationOf, keyName, leafPath } from "../../../config";
 import type { Planning } from "../../action";
 import { revokedClients } from "../../tls";
 import type { Cause } from "./cause";
+import { isDeclared } from "./known-clients";
 
-/** Lockouts from revoked certificates. Removing a client says that it may lose access, so only pods are named there. */
+const NEW_CERTIFICATE = "give them the new certificate right after the update";
+
+/** Lockouts from revoked certificates. Removing a client or raising its generation asks for that. */
 export async function revocationCauses(planning: Planning): Promise<Cause[]> {
   const { retired, removed } = await revokedClients(planning);
-  const { applications = [], secrets } = planning.request.spec.tls!;
-  const keepsUp = (alias: LeafAlias): boolean =>
-    applications.some((each) => each.alias === alias && (each.restart || each.reloads));
+  const { spec } = planning.request;
+  const { secrets } = spec.tls!;
   return [...new Set([...removed, ...retired])].map((alias): Cause => {
     // Supplied certificates leave no room for the entry.
     const keep = secrets
@@ -19,9 +21,14 @@ export async function revocationCauses(planning: Planning): Promise<Cause[]> {
       kind: `revocation/${alias}`,
       change: `the old ${alias} certificates are revoked`,
       victims: `clients that still use an old ${alias} certificate`,
-      fix: isRemoved ? keep : "give them the new certificate right after the update",
+      fix: isRemoved ? keep : NEW_CERTIFICATE,
       hits: (client) => client.leaves.some((leaf) => leaf.alias === alias) && (isRemoved || !client.keepsUp),
-      ...((isRemoved || keepsUp(alias)) && { isOnlyForPods: true }),
+      isAsked: true,
+      ...(!isRemoved && {
+        afterwards: NEW_CERTIFICATE,
+        entries: isDeclared(spec, alias) || !applicationOf(alias) ? [] : [alias],
+      }),
+      ...((isRemoved || isDeclared(spec, alias)) && { isOnlyForPods: true }),
     };
   });
 }

@@ -24,7 +24,7 @@ export async function secretCauses(
     ownCertificates(each.tls).map(({ alias, secretName }) => ({ alias, secretName, moves: changesSource(each, spec) })),
   );
   const left = hidesSecrets || !isOnKubernetes(cluster) ? [] : await earlierSecrets(cluster);
-  // The pause gives pods time to move to the new source's Secrets. The update that ends it warns again.
+  // The pause gives pods time to move to the new source's Secrets. The update that ends it checks again.
   const going = pauses ? declared.filter(({ moves }) => !moves) : [...declared, ...left];
   const deleted = going.filter(
     (secret) => [...current, ...going].find(({ secretName }) => secretName === secret.secretName) === secret,
@@ -48,6 +48,7 @@ function deletedSecret({ alias, secretName, moves }: EarlierSecret, spec: EtcdSp
     fix: moves ? `set \`${keyName("tls.pauseCAChange")}: true\` and ${move}` : `${keep} as long as they use it`,
     ...(moves && spec.tls!.pauseCAChange && cannotPause(move)),
     hits: ({ secrets }) => secrets.includes(secretName),
+    isAsked: !later && !moves,
     isOnlyForPods: true,
   };
 }

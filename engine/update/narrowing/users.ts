@@ -1,4 +1,5 @@
 import {
+  applicationOf,
   certificateOf,
   type EtcdSpec,
   keyName,
@@ -10,31 +11,43 @@ import {
   type UserSpec,
 } from "../../../config";
 import type { VisibleClient } from "../../applications";
+import { commonNameOf } from "../../x509";
 import { type Cause, isClient } from "./cause";
+import { certificatesOfPod } from "./known-clients";
 
 /** Lockouts caused by changes to etcd's users. A config without a user list says nothing about any user. */
 export function userCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
   const { auth } = spec;
   if (!auth || auth.enabled === false) return [];
-  if (auth.enabled && !previous.auth?.enabled) return [loginCause(spec)];
+  if (auth.enabled && !previous.auth?.enabled) return [loginCause(previous, spec)];
   if (!auth.users || previous.auth?.enabled === false) return [];
   const narrowed = (previous.auth?.users ?? []).flatMap((user) => narrowedCauses(user, previous, spec));
   return [...narrowed, ...renamedCauses(previous, spec)];
 }
 
-function loginCause(spec: EtcdSpec): Cause {
-  const { secretName, users } = spec.auth!;
-  const passwords = [secretName, ...(users ?? []).map((user) => user.secretName)];
-  const signsIn = ({ leaves, secrets }: VisibleClient): boolean =>
-    secrets.some((name) => passwords.includes(name)) || leaves.some((leaf) => !users || mayHaveUser(leaf, spec));
+function loginCause(previous: EtcdSpec, spec: EtcdSpec): Cause {
+  const { users } = spec.auth!;
+  const signsIn = (client: VisibleClient): boolean =>
+    hasPassword(client, spec) || client.leaves.some((leaf) => !users || mayHaveUser(leaf, spec));
   return {
     kind: "user/login",
     change: "etcd starts requiring a user",
     victims: "clients that do not sign in",
     fix: `leave \`${keyName("auth.enabled")}\` out until each has a user in \`${keyName("auth.users")}\``,
     hits: async (client) => !signsIn(client) && (await isClient(client)),
+    proves: async (client) =>
+      !(await certificatesOfPod(client)).some(({ pem }) => !users || isUser(commonNameOf(pem), spec)),
+    // An application without a common name has a password.
+    entries: (spec.tls?.clients ?? [])
+      .filter((leaf) => users && leaf.commonName && certificateOf(previous.tls, leaf.alias) && !mayHaveUser(leaf, spec))
+      .map(({ alias }) => alias),
+    isJudgedByPods: true,
     isUncertain: true,
   };
+}
+
+function hasPassword({ secrets }: VisibleClient, { auth }: EtcdSpec): boolean {
+  return [auth!, ...(auth!.users ?? [])].some(({ secretName }) => secretName && secrets.includes(secretName));
 }
 
 function narrowedCauses(before: UserSpec, previous: EtcdSpec, spec: EtcdSpec): Cause[] {
@@ -55,6 +68,7 @@ function narrowedCauses(before: UserSpec, previous: EtcdSpec, spec: EtcdSpec): C
       victims: `clients that sign in as ${name}`,
       fix: `keep \`${keyName("auth.users")}[${name}]\` as it was, as long as they need it`,
       hits: (client) => shows(client) || (secretName !== undefined && client.secrets.includes(secretName)),
+      isAsked: true,
       isUncertain: after !== undefined,
     },
   ];
@@ -81,6 +95,9 @@ function renamedCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
         victims: `clients that sign in with the certificate in Secret ${leaf.secretName}`,
         fix: `keep its commonName${leaf.commonName ? `, or add the user ${leaf.commonName}` : " until they have a password"}`,
         hits: ({ leaves }) => leaves.some(({ alias }) => alias === leaf.alias),
+        proves: (client) => !hasPassword(client, spec),
+        entries: applicationOf(leaf.alias) && leaf.commonName ? [leaf.alias] : [],
+        isJudgedByPods: true,
         isUncertain: true,
       },
     ];
@@ -89,8 +106,11 @@ function renamedCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
 
 /** The config does not know the common names of `tls.secrets`. */
 function mayHaveUser(leaf: LeafSpec, spec: EtcdSpec): boolean {
-  const users = ["root", ...(spec.auth!.users ?? []).map(({ name }) => name)];
-  return spec.tls?.secrets !== undefined || users.includes(userOf(leaf, spec)!);
+  return spec.tls?.secrets !== undefined || isUser(userOf(leaf, spec), spec);
+}
+
+function isUser(name: string | undefined, spec: EtcdSpec): boolean {
+  return name === "root" || (spec.auth!.users ?? []).some((user) => user.name === name);
 }
 
 /** The configured user whose permissions a certificate has. */

@@ -55,7 +55,7 @@ function describeDisasters() {
     };
     project.setProps({
       namespace: namespace(),
-      tls: { issuer: { generation }, clients: [{ name: "orders" }] },
+      tls: { issuer: { generation }, clients: [{ name: "orders", reloads: true }] },
       auth: {
         enabled: true,
         secretName: "root",

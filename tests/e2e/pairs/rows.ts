@@ -131,7 +131,8 @@ function describeRow(row: Row, title: string): void {
 async function configure(scenario: Scenario, { number, source, auth, etcd }: Row): Promise<void> {
   if (STABLE_PEERS.includes(number)) await scenario.stack.set({ "etcd:service.stablePeers": "true" });
   await SOURCES[source].use(scenario, 1);
-  if (SOURCES[source].application) await scenario.stack.set({ "etcd:tls.clients[0].name": BY_CERTIFICATE });
+  if (SOURCES[source].application)
+    await scenario.stack.set({ "etcd:tls.clients[0].name": BY_CERTIFICATE, "etcd:tls.clients[0].reloads": "true" });
   if (auth !== "no-users") await addUsers(scenario);
   if (auth === "JWT") await signTokens(scenario);
   await toVersion(scenario, VERSIONS[etcd]);

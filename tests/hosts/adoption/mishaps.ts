@@ -30,7 +30,7 @@ export async function overwriteUnits(story: Story): Promise<Files> {
   expectOwnUnits();
   await operator.expectNoChanges();
 
-  await operator.up("delete args.caKey; Object.assign(args.tls, { ca: {} })");
+  await operator.up('delete args.caKey; args.tls.ca = {}; args.acceptChanges = ["client/orders"]');
   const files = await operator.clientFiles("orders");
   const release = await cluster.holdLocks(files, 20);
   cluster.runInstaller(third);

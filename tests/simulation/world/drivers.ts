@@ -142,7 +142,7 @@ export class HostsDriver {
   specOf({ tls, backup, ...config }) {
     const { namespace: _, ...base } = BASE;
     const more = {
-      ...(tls && { tls: { client: tls.client, certificates: tls.certificates } }),
+      ...(tls && { tls: { client: tls.client, certificates: tls.certificates, pauseCAChange: tls.pauseCAChange } }),
       ...(backup && { backup: { ...backup, directory: "/backups" } }),
     };
     return parseHosts({ ...base, hosts: this.hosts, ...config, ...more }, ["server", "peer", "client"]).spec;

@@ -14,7 +14,9 @@ import type { Ports } from "../../../engine/ports";
 import {
   finalStage,
   fingerprint,
+  fullName,
   type KubeObject,
+  objectsOf,
   ownerText,
   renderCertificates,
   renderWorkload,
@@ -42,6 +44,8 @@ export class State {
   skipsWorkload = false;
   /** Whether the program can tell that it lacks the workload. */
   isReadable = false;
+  /** Whether Identity gets the spec, as in a program, and so runs the checks before the first write. */
+  showsSpec = false;
   /** The alias of the application whose `files()` the program asks for. */
   copiedFiles: string | undefined;
   /** The Certificates, by name, as Pulumi applied them last. */
@@ -153,6 +157,7 @@ async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, sta
     stack: STACK,
     place: { name, namespace, workload },
     ...recorded,
+    ...(state.showsSpec && { coming: spec, recorded: { names: objectsOf(spec).map(fullName), uids: [] } }),
   });
   const owner = ownerText(stack, ownerId);
   const ca = tls?.ca && (run.dryRun ? (state.ownCa.known(tls) ?? UNKNOWN) : state.ownCa.makeCa(tls));

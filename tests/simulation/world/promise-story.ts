@@ -1,13 +1,13 @@
 import * as fc from "fast-check";
-import { certificateOf, type EtcdSpec, type LeafAlias } from "../../../config";
+import { ConfigError, certificateOf, type EtcdSpec, type LeafAlias } from "../../../config";
 import { Refusal } from "../../../engine/cluster";
 import { type Application, kindOf, SHAPES, type Shape } from "./application";
-import { covering, secretOf, troubleOf } from "./client-promise";
+import { naming, offeredEntries, secretOf, troubleOf } from "./client-promise";
 import { CA_A, CA_B } from "./client-story";
 import { EngineKilled } from "./faults";
 import { provideSecrets } from "./given";
 import { issue } from "./leaves";
-import { type PreviewResult, preview } from "./program";
+import { preview } from "./program";
 import { follow, type Remedy, type Tls } from "./remedies";
 import { Scenario } from "./scenario";
 import { ANY_NAME, givenSpec, plainSpec, tlsSpec } from "./specs";
@@ -45,7 +45,11 @@ export interface PromiseSchedule {
   applications: Drawn[];
   /** Whether cert-manager runs with `--enable-certificate-owner-ref`. */
   ownsSecrets?: boolean;
-  /** What the user does about a warning: nothing, or the remedy with this number. */
+  replicas?: number;
+  /** Whether etcd requires a user, and members check names: `always`, or from the change on. */
+  users?: "always" | "new" | undefined;
+  names?: "always" | "new" | undefined;
+  /** What the user does about a refusal: accept the loss, or follow the remedy with this number. */
   remedy?: number | undefined;
   /** Whether the user pauses without being told to. */
   pauses?: boolean;
@@ -55,21 +59,31 @@ export interface PromiseSchedule {
   killedAt?: number | undefined;
 }
 
-/** One change of the certificates, by a user who believes the preview. */
+/** One change of the certificates, by a user who does what the preview says. */
 export class PromiseStory extends Scenario {
-  /** Those that no preview has warned of. */
+  /** Those that the config has neither removed nor named in `acceptChanges`. */
   private promised: Application[] = [];
+  private requiresUser = false;
+  /** How many updates were refused because a client would lose access. */
+  lockouts = 0;
   private readonly log: string[] = [];
 
   constructor(private readonly schedule: PromiseSchedule) {
-    super(tlsSpec(1));
+    super(tlsSpec(schedule.replicas ?? 1));
     const { certManager, clients } = this.world;
     certManager.ownsSecrets = schedule.ownsSecrets ?? false;
     clients.excuses = (application) => !this.promised.includes(application);
+    const data = { username: btoa("root"), password: btoa("secret") };
+    this.world.secrets.set("root", {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { name: "root", resourceVersion: "1" },
+      data,
+    });
     const { authority } = certManager.issuers.get("Issuer/ca-a")!;
     certManager.addIssuer("Issuer", "twin", { authority });
     for (const [alias, name] of Object.entries(SOURCES["secrets a"].secrets)) {
-      const { commonName, dnsNames, ipAddresses } = certificateOf(tlsSpec(1).tls, alias as LeafAlias)!;
+      const { commonName, dnsNames, ipAddresses } = certificateOf(this.world.spec.tls, alias as LeafAlias)!;
       const leaf = issue(authority, { commonName, dnsNames, ipAddresses }, 1, certManager.issuersTime);
       certManager.giveSecret(name as string, { ...leaf, ca: authority.certificate });
     }
@@ -78,13 +92,16 @@ export class PromiseStory extends Scenario {
   async live(): Promise<void> {
     const { applications, remedy, pauses, next = "move" } = this.schedule;
     const [from, to] = [this.tls("from")!, this.tls("to")];
-    const first = await this.until(specOf(from));
-    this.promised = applications.map(({ shape, readsCaFile, isIdle }, index) =>
+    this.requiresUser = this.schedule.users === "always";
+    const first = await this.until(this.specOf(from));
+    const deployed = applications.map(({ shape, readsCaFile, isIdle }, index) =>
       this.world.clients.deploy(`app${index}`, shape, this.secretIn(first, index)!, isIdle ? 0 : 1, readsCaFile),
     );
     this.world.timeline.advance(30_000);
+    this.promised = deployed.filter((each) => troubleOf(this.world, each, first).length === 0);
+    this.requiresUser = this.schedule.users !== undefined;
     const asked = pauses && to ? { ...to, pauseCAChange: true } : to;
-    if (!(await this.interrupt(specOf(asked)))) return;
+    if (!(await this.interrupt(asked))) return;
     const advised = remedy === undefined ? undefined : await this.advise(from, asked, remedy);
     const tls = advised?.tls ?? asked;
     if (!(await this.update(tls, advised?.saves)) || !tls?.pauseCAChange) return;
@@ -93,15 +110,16 @@ export class PromiseStory extends Scenario {
     await this.update(tls, this.promised);
     const { pauseCAChange: _, ...last } = next === "revert" ? from : tls;
     if (next === "revert" && !(await this.update({ ...last, pauseCAChange: true }))) return;
-    if (next !== "forget to move") this.move(specOf(last));
+    if (next !== "forget to move") this.move(this.specOf(last));
     if (next === "move, and revert at once") return void (await this.update(from));
     await this.update(last, next === "forget to move" ? [] : this.promised);
   }
 
   /** Returns whether the change is still unfinished. The next preview owes nothing to those that have lost access. */
-  private async interrupt(spec: EtcdSpec): Promise<boolean> {
+  private async interrupt(tls: Tls | undefined): Promise<boolean> {
     const { killedAt: change } = this.schedule;
-    if (change === undefined || !(await this.look(spec))) return true;
+    const spec = change === undefined ? undefined : await this.accepted(tls);
+    if (!spec) return true;
     const all = this.promised;
     this.promised = [];
     this.disturb([{ kind: "kill-before", change, call: 0, choice: 0 }]);
@@ -114,45 +132,63 @@ export class PromiseStory extends Scenario {
     return ending instanceof EngineKilled;
   }
 
-  /** Follows a remedy of every warning. `saves`: the applications that must work now, whatever the next preview says. */
+  /** Follows a remedy of every refusal. `saves`: the applications that must work now, without being accepted. */
   private async advise(from: Tls, to: Tls | undefined, choice: number) {
-    const shown = await this.look(specOf(to));
     let remedy: Remedy | undefined;
-    const saves = this.promised.filter((application) => {
-      const ref = `${kindOf(application.shape).toLowerCase()}/${application.name}`;
-      const followed = (shown ? covering(shown, application) : []).filter((warning) => {
-        const next = follow(warning, { from, to: remedy?.tls ?? to, ref }, choice);
-        if (next?.readsBundle) this.readBundle(application);
-        if (next) this.log.push(`followed: ${warning}`);
-        remedy = next ?? remedy;
-        return next;
-      });
-      return followed.length > 0;
-    });
+    const saves: Application[] = [];
+    // The second half, or a remedy itself, may bring up another cause.
+    for (let round = 0; round < 3; round++) {
+      const lines = (await this.refusalOf(remedy?.tls ?? to))?.message.split("\n") ?? [];
+      for (const application of this.world.clients.applications)
+        for (const line of naming(lines, application)) {
+          const ref = `${kindOf(application.shape).toLowerCase()}/${application.name}`;
+          remedy = follow(line, { from, to: remedy?.tls ?? to, ref }, choice)!;
+          if (remedy.readsBundle) this.readBundle(application);
+          if (remedy.withoutLogin) this.requiresUser = false;
+          this.log.push(`followed: ${line}`);
+          if (this.promised.includes(application)) saves.push(application);
+        }
+    }
     return remedy && { tls: remedy.tls, saves };
   }
 
-  /** Undefined if the preview refuses, which cuts nobody off. */
-  private async look(spec: EtcdSpec): Promise<PreviewResult | undefined> {
-    provideSecrets(this.world, spec);
+  private async refusalOf(tls: Tls | undefined, acceptChanges: string[] = []): Promise<Error | undefined> {
     try {
-      return await this.faults.run((ports) => preview(ports, spec, this.state));
+      const spec = this.specOf(tls, acceptChanges);
+      provideSecrets(this.world, spec);
+      await this.faults.run((ports) => preview(ports, spec, this.state));
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
+      if (!(error instanceof Refusal || error instanceof ConfigError)) throw error;
       this.log.push(`refused: ${error.message}`);
+      return error;
+    }
+  }
+
+  /** The spec with the entries that the refusals offer. Undefined if it is refused anyway, which cuts nobody off. */
+  private async accepted(tls: Tls | undefined): Promise<EtcdSpec | undefined> {
+    const entries: string[] = [];
+    for (;;) {
+      const refusal = await this.refusalOf(tls, entries);
+      if (!refusal) return this.specOf(tls, entries);
+      const offered = offeredEntries(refusal.message);
+      if (offered.length === 0) return undefined;
+      if (offered.some((entry) => entries.includes(entry))) throw new Error(`accepted in vain: ${refusal.message}`);
+      this.lockouts++;
+      entries.push(...offered);
     }
   }
 
   /** Returns whether it has run. The handshakes of the applications are checked throughout. */
   private async update(tls: Tls | undefined, saves: Application[] = []): Promise<boolean> {
-    const spec = specOf(tls);
     this.log.push(`update: ${JSON.stringify(tls)}`);
-    const shown = await this.look(spec);
-    if (!shown && saves.length > 0) this.invariants.fail("the preview refuses its own remedy");
-    if (!shown) return false;
-    this.log.push(...shown.warnings);
+    const spec = await this.accepted(tls);
+    const isNamed = ({ name }: Application): boolean =>
+      spec?.acceptChanges?.some((entry) => entry.split("/")[1] === name) === true;
+    if (saves.some((each) => !spec || isNamed(each))) this.invariants.fail("the preview refuses its own remedy");
+    if (!spec) return false;
     this.promised = this.promised.filter(
-      (each) => saves.includes(each) || (covering(shown, each).length === 0 && this.isForeseeable(each, spec)),
+      (each) =>
+        !isNamed(each) && !this.isRemoved(each, spec) && (saves.includes(each) || this.isForeseeable(each, spec)),
     );
     await this.once(spec);
     this.checkReached(spec);
@@ -160,6 +196,23 @@ export class PromiseStory extends Scenario {
     for (const trouble of this.promised.flatMap((each) => troubleOf(this.world, each, spec)))
       this.invariants.fail(trouble);
     return true;
+  }
+
+  /** Whether the user has taken the entry of its certificate out of the config. */
+  private isRemoved(application: Application, { tls }: EtcdSpec): boolean {
+    const { entry, uses } = this.drawnOf(application);
+    const isGone = tls && !tls.secrets && !certificateOf(tls, `client-${application.name}`);
+    return entry === "removed" && uses === "own" && isGone === true && !SOURCES[this.schedule.from].secrets;
+  }
+
+  private specOf(tls: Tls | undefined, acceptChanges: string[] = []): EtcdSpec {
+    const { replicas = 1, applications, to } = this.schedule;
+    // The second application has no user, which matters once etcd requires one.
+    const listed = this.schedule.users === "new" ? applications.slice(0, 1) : applications;
+    const users = listed.map((_, index) => ({ name: `app${index}`, permissions: [{ prefix: "/" }] }));
+    const auth = { secretName: "root", users, ...(this.requiresUser && { enabled: true }) };
+    const more = { acceptChanges, ...(this.schedule.users && to !== "no TLS" && { auth }) };
+    return tls ? tlsSpec(replicas, { tls, ...more }) : plainSpec(replicas, more);
   }
 
   /** A preview cannot name a workload without pods. Only a pause that keeps its certificate promises anything to it. */
@@ -200,7 +253,9 @@ export class PromiseStory extends Scenario {
 
   private tls(side: "from" | "to"): Tls | undefined {
     const source: Tls | undefined = SOURCES[this.schedule[side]];
-    if (!source || source.secrets) return source;
+    if (!source || source.secrets) return source && { ...source, peer: { membersOnly: false } };
+    const { names } = this.schedule;
+    const hasNames = names === "always" || (names === "new" && side === "to");
     const clients = this.schedule.applications.flatMap(({ shape, uses, isDeclared, entry }, index) => {
       if ((uses !== "own" && !isDeclared) || (side === "to" && entry === "removed")) return [];
       const name = `app${index}`;
@@ -210,6 +265,7 @@ export class PromiseStory extends Scenario {
     const isExported = this.schedule.applications.some(({ uses }) => uses === "metrics-exporter");
     return {
       ...source,
+      ...(hasNames && { client: { allowedNames: [] } }),
       ...(isExported && { certificates: [{ alias: "metrics-exporter" }] }),
       ...(clients.length > 0 && { clients }),
     };
@@ -219,10 +275,6 @@ export class PromiseStory extends Scenario {
     if (this.invariants.broken.length > 0) this.failures.push(...this.log);
     super.verify();
   }
-}
-
-function specOf(tls: Tls | undefined): EtcdSpec {
-  return tls ? tlsSpec(1, { tls }) : plainSpec(1);
 }
 
 const sources = Object.keys(SOURCES) as Source[];
@@ -248,6 +300,9 @@ export const promiseSchedule: fc.Arbitrary<PromiseSchedule> = fc
       }),
       { minLength: 1, maxLength: 2 },
     ),
+    replicas: fc.constantFrom(3, 1),
+    users: fc.constantFrom(undefined, "always", "new"),
+    names: fc.constantFrom(undefined, "always", "new"),
     ownsSecrets: fc.boolean(),
     remedy: fc.constantFrom(undefined, 0, 1),
     pauses: fc.constantFrom(false, false, true),

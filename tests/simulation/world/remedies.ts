@@ -1,4 +1,4 @@
-/* The remedies that a preview prints for an application, as edits of `tls`. A remedy that is not listed fails the test. */
+/* The remedies that a refusal offers for an application, as edits of `tls`. A remedy that is not listed fails the test. */
 
 // biome-ignore lint/suspicious/noExplicitAny: a config as a user writes it
 export type Tls = Record<string, any>;
@@ -7,7 +7,7 @@ export interface Situation {
   from: Tls;
   /** Undefined if TLS is removed. */
   to: Tls | undefined;
-  /** The workload that the warning names. */
+  /** The workload that the refusal names. */
   ref: string;
 }
 
@@ -15,6 +15,8 @@ export interface Remedy {
   tls: Tls;
   /** Whether the application changes too, and reads its CAs from the trust bundle. */
   readsBundle?: boolean;
+  /** Whether `auth.enabled` is left out. */
+  withoutLogin?: boolean;
 }
 
 const entryIn = (list: Tls[] = [], key: string, value: string, fields: Tls): Tls[] => [
@@ -27,12 +29,19 @@ const REMEDIES: [RegExp, (situation: Situation, ...found: string[]) => Remedy][]
   [/before you remove `\S*tls\.pauseCAChange/, ({ to }) => ({ tls: { ...to, pauseCAChange: true } })],
   [/let them read their CAs from ConfigMap/, ({ to }) => ({ tls: to!, readsBundle: true })],
   [
-    /list the workloads in `\S*tls\.clients\[\]\.restart`/,
-    ({ to, ref }) => {
-      const name = ref.split("/")[1]!;
-      return { tls: { ...to, clients: entryIn(to!.clients, "name", name, { restart: [ref] }) } };
-    },
+    /add `restart: (\[.*?\])` to (?:\S*tls\.clients\[([\w-]+)\]|an entry)/,
+    ({ to, ref }, list, name = ref.split("/")[1]!) => ({
+      tls: { ...to, clients: entryIn(to!.clients, "name", name, { restart: JSON.parse(list) }) },
+    }),
   ],
+  [
+    /give \S*tls\.clients\[.* `restart` or `reloads: true`/,
+    ({ to, ref }) => ({
+      tls: { ...to, clients: entryIn(to!.clients, "name", ref.split("/")[1]!, { restart: [ref] }) },
+    }),
+  ],
+  [/leave `\S*auth\.enabled` out/, ({ to }) => ({ tls: to!, withoutLogin: true })],
+  [/first give them certificates of/, ({ from, to }) => ({ tls: { ...to, client: from.client } })],
   [
     /set `\S*tls\.(clients|certificates)\[([\w-]+)\]\.secretName: ([\w-]+)`/,
     ({ to }, list, entry, secretName) => ({
@@ -48,13 +57,13 @@ const REMEDIES: [RegExp, (situation: Situation, ...found: string[]) => Remedy][]
   ],
   [
     /keep \S*tls, with `\S*tls\.client\.alsoPlaintext: true`/,
-    ({ from }) => ({ tls: { ...from, client: { alsoPlaintext: true } } }),
+    ({ from }) => ({ tls: { ...from, client: { ...from.client, alsoPlaintext: true } } }),
   ],
 ];
 
-/** Follows one of the alternatives that the warning offers. Undefined if it offers none. */
-export function follow(warning: string, situation: Situation, choice: number): Remedy | undefined {
-  const [, advice] = warning.split(/To prevent this, |To keep them connected, /);
+/** Follows one of the alternatives that the line offers. Undefined if it offers none. */
+export function follow(line: string, situation: Situation, choice: number): Remedy | undefined {
+  const [, advice] = line.split(/To prevent this, |\. To accept/);
   if (advice === undefined) return undefined;
   const alternatives = advice.split(", or ");
   const chosen = alternatives[choice % alternatives.length]!;

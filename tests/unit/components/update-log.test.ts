@@ -6,7 +6,6 @@ import { Command } from "../../../components/providers/session";
 import { componentOf, UpdateLog } from "../../../components/providers/update-log";
 import { toWire } from "../../../components/state/wire";
 import { dueSentence } from "../../../engine/checks";
-import { printWarnings } from "../../../engine/driver/plan";
 
 jest.mock("../../../components/providers/engine-log");
 beforeEach(() => log.mockClear());
@@ -111,16 +110,13 @@ test("after a failure, the summary says how far a replacement has come", async (
   ]);
 });
 
-test.each([
-  [true, ["would lose access", "Finished in 0 s."], [""]],
-  [false, ["Finished in 0 s.", "Note that old ones lose access."], ["would lose access"]],
-])("advice on clients lasts only in a preview (%s)", async (isPreview, kept, passing) => {
+test("the summary ends with the clients that have lost access, and not with those that might have", async () => {
   const { update } = start();
-  const lockouts = [{ warning: "would lose access", summary: "old ones lose access" }];
-  printWarnings(new EngineReport(urnOf("Rollout"), update), { steps: [], lockouts }, isPreview);
+  const lockouts = [{ summary: "others may lose access" }, { summary: "a loses access", outcome: "a lost access" }];
+  update.predict([], lockouts);
   await update.during(async () => {});
   update.finish();
-  expect([lines(false), lines(true)]).toEqual([kept, passing]);
+  expect(lines(false)).toEqual(["Finished in 0 s.", "Note that a lost access."]);
 });
 
 test("a warning that two resources find is logged once, and then leaves the resource's row", () => {
@@ -205,10 +201,10 @@ test("another operation counts its planned steps, also while one waits", async (
 
 test.each([
   [{ kind: "add-ca", subject: "CN=new" }, []],
-  [{ kind: "reissue", certificate: "db" }, ["Note that now, or when the update is resumed, old ones lose access."]],
+  [{ kind: "reissue", certificate: "db" }, ["The clients that the plan names may already have lost access."]],
   [
     { during: "rolling-restart", rolling: { to: {} }, kind: "restart", member: "db-0" },
-    [expect.stringContaining("lose access")],
+    [expect.stringContaining("lost access")],
   ],
 ])(
   "a failed check after %j ends the summary once, with a note on clients only if it has reached them",
@@ -217,7 +213,7 @@ test.each([
     const update = command.logOf(urnOf("TrustBundle"));
     const resource = provider(() => ({}), { check: () => Promise.reject(new Error("no issuer")) }, command);
     const check = () => resource.check({}, toWire({ resourceUrn: urnOf("Rollout"), spec: {}, dryRun: false }));
-    update.clients.add("old ones lose access");
+    update.predict([], [{ outcome: "old ones lost access" }]);
     await check();
     expect(lines(false)).toEqual([]);
     await update.during(async () => update.step({ step }));
@@ -229,7 +225,10 @@ test.each([
 
 test("the summary says who is cut off before the last rolling restart, because Ctrl-C leaves it without an end", async () => {
   const { update } = start();
-  update.predict([], [{ kind: "scheme", workloads: [], summary: "clients that use http:// lose access" }]);
+  update.predict(
+    [],
+    [{ kind: "scheme", workloads: [], summary: "clients that use http:// lose access", outcome: "lost" }],
+  );
   await update.during(async () => {
     for (const number of [1, 2])
       for (const member of ["db-1", "db-0"]) {

@@ -11,6 +11,7 @@ import { STORIES } from "../../simulation/advice";
 const TESTED_ELSEWHERE: Record<string, [string, string]> = {
   ETCD_DATA_CORRUPT: ["unit/engine/operations/replace/corruption", "the advice names the damaged member, and works"],
   ETCD_CLIENT_RESTART_FAILED: ["simulation/applications", "lets a pause end the update"],
+  ETCD_CLIENT_LOCKOUT: ["simulation/lockouts", "the line in the error saves it"],
   ETCD_TOO_LARGE: ["simulation/limits", "a workload that does not fit is refused, and the advice works"],
   ETCD_PROVIDER_CHANGED: ["e2e/workflows-full", "the setting that the preview names lets the address change"],
   ETCD_NAME_IN_USE: ["e2e/library-full", "can be taken over"],

@@ -1,4 +1,4 @@
-import { accessAfter, parseSpec } from "../../../../config";
+import { accessAfter, classify, parseSpec } from "../../../../config";
 
 const specOf = (tls, more = {}) => parseSpec({ tls, ...more }).spec;
 const plain = specOf(undefined);
@@ -30,23 +30,26 @@ test.each([
     "every certificate of own CA etcd CA or tls.trustedCAs",
   ],
 ])("adding %j says who can connect", (tls, clients, peers) => {
-  expect(accessAfter(plain, specOf(tls)).notes).toEqual([
+  expect(accessAfter(plain, specOf(tls)).notes.slice(0, 2)).toEqual([
     `afterwards, port 2379 admits ${clients}`,
     `afterwards, port 2380 admits ${peers}`,
   ]);
 });
 
 test("a new cluster that admits only its own certificates by default says that it has no HTTP gateway", () => {
-  expect(accessAfter(undefined, specOf(shared)).warnings).toEqual([
-    expect.stringMatching(/signs for others.*HTTP gateway.*set etcd:tls.client.allowedNames/),
-  ]);
-  expect(accessAfter(specOf({ ...shared, client: { allowedNames: [] } }), specOf(shared)).warnings).toEqual([]);
+  const { notes, warnings } = accessAfter(undefined, specOf(shared));
+  expect(notes.at(-1)).toMatch(/signs for others.*HTTP gateway.*set etcd:tls.client.allowedNames/);
+  expect(warnings).toEqual([]);
+  expect(accessAfter(specOf({ ...shared, client: { allowedNames: [] } }), specOf(shared)).notes).toEqual([]);
 });
 
-test("authentication warns of the HTTP gateway, unless there is a certificate without a common name", () => {
-  const warnings = (tls) => accessAfter(specOf(tls), specOf(tls, { auth })).warnings;
-  expect(warnings({ issuer: {} })).toEqual([expect.stringMatching(/HTTP gateway.*commonName: ""/)]);
-  expect(warnings({ issuer: {}, clients: [{ name: "apisix", commonName: "" }] })).toEqual([]);
+test("the plan for authentication mentions the HTTP gateway, unless there is a certificate without a common name", () => {
+  const access = (tls) => accessAfter(specOf(tls), specOf(tls, { auth }));
+  expect(access({ issuer: {} })).toEqual({
+    notes: [expect.stringMatching(/HTTP gateway.*commonName: ""/)],
+    warnings: [],
+  });
+  expect(access({ issuer: {}, clients: [{ name: "apisix", commonName: "" }] }).notes).toEqual([]);
 });
 
 test("an application without its user is named once", () => {
@@ -63,15 +66,24 @@ test("other updates of an open cluster stay quiet", () => {
   expect(accessAfter(specOf(shared, { auth }), next)).toEqual({ notes: [], warnings: [] });
 });
 
-test("a move from tls.issuer warns of applications' renamed Secrets, and of the peer port's limit", () => {
+test("a move to another source names the applications' new Secrets, and asks to move them during a pause", () => {
   const clients = [{ name: "orders" }];
-  const warnings = (tls) => accessAfter(specOf({ issuer: {}, clients }), specOf({ ...tls, clients })).warnings;
-  expect(warnings({ ca: {}, certificates: [{ alias: "client", sameAs: "server" }] })).toEqual([
-    expect.stringContaining("deletes Secret etcd-client-orders-cert, and pods must mount etcd-client-orders-own-cert"),
-    expect.stringContaining("set etcd:tls.peer.membersOnly to true"),
-  ]);
-  expect(warnings({ issuerRef: { name: "a" }, peer })).toEqual([]);
-  expect(warnings({ issuer: {}, peer: { membersOnly: false } })).toEqual([]);
+  const access = (tls) => accessAfter(specOf({ issuer: {}, clients }), specOf({ ...tls, clients }));
+  expect(access({ ca: {} }).notes.at(-1)).toContain(
+    "etcd-client-orders-own-cert replaces Secret etcd-client-orders-cert",
+  );
+  expect(access({ ca: {} }).warnings).toEqual([]);
+  expect(access({ ca: {}, pauseCAChange: true }).warnings).toEqual([expect.stringContaining("move the pods")]);
+});
+
+test("with users, a change that would open the peer port is refused until the config says what it wants", () => {
+  const next = { ca: {}, certificates: [{ alias: "client", sameAs: "server" }] };
+  const change = (tls, more) => () => classify(specOf({ issuer: {} }, more), specOf(tls, more));
+  const users = { auth: { secretName: "root" } };
+  expect(change(next, users)).toThrow("etcd:tls.peer.membersOnly: would be turned off");
+  expect(change({ ...next, ...open }, users)).not.toThrow();
+  expect(change({ ca: {} }, users)).not.toThrow();
+  expect(change(next)).not.toThrow();
 });
 
 test("allowed names together with metrics over TLS get a warning, once", () => {

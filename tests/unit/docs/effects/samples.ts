@@ -239,7 +239,7 @@ export const SAMPLES: Record<string, Sample> = {
 /** Keys and sections that change no rendered object, but steer what an update does. */
 export const STEERING: RegExp[] = [
   /^service\.(stableEndpoints|allowInsecure)$/,
-  /^(protect|adopt)$/,
+  /^(protect|adopt|acceptChanges)$/,
   /^(maintenance|migrate)\./,
   /^auth\.(secretName|enabled|users)/,
   /^backup\.(before|restore)/,

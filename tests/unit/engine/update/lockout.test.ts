@@ -3,8 +3,9 @@ import { X509Certificate } from "node:crypto";
 import type { EtcdSpec } from "../../../../config";
 import type { KubeObject } from "../../../../manifests";
 import { plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
+import { offeredEntries } from "../../../simulation/world/client-promise";
 import { ClientStory } from "../../../simulation/world/client-story";
-import { authority } from "../../../simulation/world/leaves";
+import { authority, issue } from "../../../simulation/world/leaves";
 import { Authority } from "../../../simulation/world/pki";
 import { type PreviewResult, preview } from "../../../simulation/world/program";
 import { ANY_NAME } from "../../../simulation/world/specs";
@@ -32,9 +33,14 @@ const PODS = [
   pod("unrelated", [], { args: ["http://db.elsewhere.svc:2379"] }),
 ];
 
-function shown({ faults, state, world }: Scenario, spec: EtcdSpec, pods = PODS): Promise<PreviewResult> {
+/** Accepts every loss, so that the plan shows it. */
+async function shown({ faults, state, world }: Scenario, spec: EtcdSpec, pods = PODS): Promise<PreviewResult> {
   world.otherPods.push(...pods);
-  return faults.run((ports) => preview(ports, spec, state));
+  const look = (asked) => faults.run((ports) => preview(ports, asked, state));
+  return look(spec).catch(async ({ message }) => {
+    const accepted = offeredEntries(message);
+    return { ...(await look({ ...spec, acceptChanges: accepted })), refusal: message, accepted };
+  });
 }
 
 test.each<[string, EtcdSpec, EtcdSpec, string, string]>([
@@ -51,19 +57,54 @@ test.each<[string, EtcdSpec, EtcdSpec, string, string]>([
     "To prevent this, set `etcd:tls.pauseCAChange: true`",
   ],
   ["another source", tls(), ownCa(), "foreign modern orders pinned", "pauseCAChange: true"],
-  ["a CA that leaves", tls({ trustedCAs: [{ pem: authority("x").certificate }] }), tls(), "foreign", "trustedCAs"],
   ["required certificates", client({ auth: "none" }), tls(), "foreign", "auth: none"],
-  ["a list of names", tls(), client({ allowedNames: [] }), "foreign", "allowedNames"],
-  ["fewer names", client({ allowedNames: ["a", "b"] }), client({ allowedNames: ["a"] }), "foreign", "admitting b"],
-  ["a removed entry", tls(), tls({ clients: [clients[1]] }), "orders", "keep `etcd:tls.clients[orders]`"],
-])("the preview of %s begins with who loses access", async (_, from, to, names, fix) => {
-  const { cost, notes, warnings } = await shown(await Scenario.settled(from), to);
+])("the preview of %s stops, and names who would lose access", async (_, from, to, names, fix) => {
+  const { cost, notes, warnings, refusal, accepted } = await shown(await Scenario.settled(from), to);
   const workloads = names.split(" ").map((name) => `pod/${name}`);
   expect(cost?.cutsOff).toEqual({ workloads, unseenClients: true });
-  expect(notes[0]).toBe(warnings[0]);
-  expect(warnings[0]).toMatch(new RegExp(`^${workloads.join(", ")} (will|may) lose access`));
-  expect(warnings[0]).toContain(fix);
+  expect(accepted.toSorted()).toEqual(workloads);
+  expect(refusal).toMatch(new RegExp(`^etcd:tls: ${workloads.join(", ")} (would|may) lose access`));
+  expect(refusal).toContain(fix);
+  expect(warnings).toEqual([]);
   expect(notes.join()).not.toMatch(/writes continue(?! for clients)/);
+});
+
+describe("a pod with a certificate of its own", () => {
+  const partner = (more = {}) => tls({ trustedCAs: [{ pem: authority("x").certificate }], ...more });
+  const names = (...allowedNames) => partner({ client: { allowedNames } });
+
+  test.each([
+    ["stops the end of its CA", partner(), tls(), "x", true],
+    ["does not stop the end of another CA", partner(), tls(), "ca-a", false],
+    ["stops a list without its name", partner(), names("other"), "x", true],
+    ["does not stop a list with its name", partner(), names("own.example"), "x", false],
+    ["does not stop a list if the certificate is not found", partner(), names("other"), undefined, false],
+    ["does not stop the removal of its name", names("own.example", "a"), names("a"), "x", false],
+    ["does not stop a demand for certificates", partner({ client: { auth: "none" } }), partner(), "x", false],
+  ])("%s", async (_, from, to, ca, stops) => {
+    const scenario = await Scenario.settled(from);
+    const { certManager } = scenario.world;
+    if (ca)
+      certManager.giveSecret("own", issue(authority(ca), { dnsNames: ["own.example"] }, 1, certManager.issuersTime));
+    const { accepted, cost } = await shown(scenario, to, [pod("foreign", [BUNDLE, { secret: { secretName: "own" } }])]);
+    expect([accepted, cost.cutsOff.workloads]).toEqual([stops ? ["pod/foreign"] : undefined, ["pod/foreign"]]);
+  });
+});
+
+test("a removed entry is in the plan, without a refusal or a warning", async () => {
+  const { refusal, warnings, cost } = await shown(await Scenario.settled(tls()), tls({ clients: [clients[1]] }));
+  expect([refusal, warnings, cost.cutsOff.workloads]).toEqual([undefined, [], ["pod/orders"]]);
+});
+
+test("the removal of TLS stops for entries until they could move, and not for a pod that may do without its files", async () => {
+  expect((await shown(await Scenario.settled(tls()), plainSpec(), [])).accepted).toEqual([
+    "client/orders",
+    "client/modern",
+  ]);
+  const optional = pod("moved", [{ name: "leaf", secret: { secretName: "db-client-orders-cert", optional: true } }]);
+  const leaving = { ...PODS[0], metadata: { ...PODS[0].metadata, deletionTimestamp: "2020-01-02T00:00:00Z" } };
+  const both = await Scenario.settled(client({ alsoPlaintext: true }));
+  expect((await shown(both, plainSpec(), [optional, leaving])).refusal).toBeUndefined();
 });
 
 test.each<[string, EtcdSpec | undefined, EtcdSpec]>([
@@ -74,24 +115,25 @@ test.each<[string, EtcdSpec | undefined, EtcdSpec]>([
   ["more names", client({ allowedNames: [] }), client({ allowedNames: ["a"] })],
   ["a paused change", tls(), tls({ pauseCAChange: true }, "ca-b")],
 ])("%s cuts nobody off", async (_, from, to) => {
-  const { warnings } = await shown(from ? await Scenario.settled(from) : new Scenario(to), to);
-  expect(warnings.join()).not.toContain("lose access");
+  const { warnings, refusal } = await shown(from ? await Scenario.settled(from) : new Scenario(to), to);
+  expect([refusal, warnings.join().includes("lose access")]).toEqual([undefined, false]);
 });
 
-test("without known workloads the warning is mild, and an update repeats it once", async () => {
-  const scenario = await Scenario.settled(tls());
-  const { preview, warnings } = await scenario.once(tls({}, "ca-b"));
+test("without known clients, the plan says how to keep the others, and nothing warns", async () => {
+  const declared = { clients: [clients[1]] };
+  const scenario = await Scenario.settled(tls(declared));
+  const { preview, warnings } = await scenario.once(tls(declared, "ca-b"));
   expect(preview.cost?.cutsOff).toEqual({ workloads: [], unseenClients: true });
-  expect(preview.warnings).toEqual([expect.stringMatching(/^the CA changes, .* would lose access.*If you have any/)]);
-  expect(warnings).toEqual(preview.warnings);
+  expect(preview.notes.join()).toMatch(/no known client loses access.*If you have such clients.*pauseCAChange/);
+  expect([preview.warnings, warnings]).toEqual([[], []]);
 });
 
 test("the end of a pause names only pods that are older than the new files", async () => {
   const scenario = await Scenario.settled(tls());
   await scenario.once(tls({ pauseCAChange: true }, "ca-b"));
   const pods = [PODS[0]!, pod("fresh", files("orders"), {}, "2099-01-01T00:00:00Z")];
-  const { warnings } = await shown(scenario, tls({}, "ca-b"), pods);
-  expect(warnings[0]).toMatch(/^pod\/orders will lose access: this update completes the CA rotation/);
+  const { refusal } = await shown(scenario, tls({}, "ca-b"), pods);
+  expect(refusal).toMatch(/^etcd:tls: pod\/orders would lose access: this update completes the CA rotation/);
 });
 
 test("a CA that is renewed with its key cuts nobody off", async () => {
@@ -115,10 +157,13 @@ test("a new CA behind the same issuer names a workload unless the update restart
   expect((await shown(story, unlisted, [])).cost?.cutsOff.workloads).toEqual(["deployment/app0"]);
 });
 
-test("an issuer that hides its CA is a reason to warn of the move to it, but not of a rotation", async () => {
+test("an issuer that hides its CA stops the move to it, but not a rotation", async () => {
   const scenario = await Scenario.settled(tls());
   scenario.world.certManager.addIssuer("Issuer", "vault", { type: "vault" });
-  expect((await scenario.once(tls(ANY_NAME, "vault"))).preview.warnings.join()).toContain("the CA may change");
+  await expect(scenario.once(tls(ANY_NAME, "vault"))).rejects.toThrow(
+    "client/orders may lose access: the CA may change",
+  );
+  await scenario.once({ ...tls(ANY_NAME, "vault"), acceptChanges: ["client/orders"] });
   const { notes, cost } = await shown(scenario, tls({ rotate: "1", ...ANY_NAME }, "vault"), []);
   expect(notes.join()).not.toContain("the CA may change");
   expect(notes).toContain("  no client loses access, unless the issuer now signs with another CA");
@@ -148,12 +193,12 @@ test.each([
 test.each([
   ["stop trusting", {}],
   ["still trust", { pauseCAChange: true }],
-])("a warning says which of two CAs with one subject members %s", async (verb, more) => {
+])("the preview says which of two CAs with one subject members %s", async (verb, more) => {
   const [old, next] = [Authority.root("twin").certificate, Authority.root("twin").certificate];
   const scenario = await Scenario.settled(tls({ trustedCAs: [{ pem: old }] }));
-  const { warnings } = await shown(scenario, tls({ trustedCAs: [{ pem: next }], ...more }));
+  const { notes } = await shown(scenario, tls({ trustedCAs: [{ pem: next }], ...more }));
   const start = new X509Certificate(old).fingerprint256.slice(0, 11);
-  expect(warnings.join()).toContain(
+  expect(notes.join()).toContain(
     `${verb} CN=twin (the old certificate, whose SHA-256 fingerprint begins with ${start})`,
   );
 });

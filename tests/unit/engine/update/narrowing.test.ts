@@ -5,10 +5,11 @@ import type { HostsRequest } from "../../../../engine/hosts";
 import { previewHosts } from "../../../../engine/update";
 import type { KubeObject } from "../../../../manifests";
 import { givenSpec, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
+import { offeredEntries } from "../../../simulation/world/client-promise";
 import { provideSecrets } from "../../../simulation/world/given";
 import { HostsScenario } from "../../../simulation/world/hosts/scenario";
 import { authority, issue } from "../../../simulation/world/leaves";
-import { type PreviewResult, preview } from "../../../simulation/world/program";
+import { type PreviewResult, preview, upWithoutPreview } from "../../../simulation/world/program";
 import { ANY_NAME } from "../../../simulation/world/specs";
 import { BEGINNING } from "../../../simulation/world/timeline";
 
@@ -38,15 +39,23 @@ const PODS = [
   pod("own-service", "https://db-0:2379,https://db-2:2379"),
 ];
 
-function shown({ faults, state, world }: Scenario, spec: EtcdSpec): Promise<PreviewResult> {
+/** Accepts every loss, so that the plan shows it. */
+async function shown({ faults, state, world }: Scenario, spec: EtcdSpec): Promise<PreviewResult> {
   provideSecrets(world, spec);
   world.otherPods.push(...PODS);
-  return faults.run((ports) => preview(ports, spec, state));
+  const look = (asked) => faults.run((ports) => preview(ports, asked, state));
+  return look(spec).catch(async ({ message }) => {
+    const acceptChanges = offeredEntries(message);
+    return { ...(await look({ ...spec, acceptChanges })), refusal: message, acceptChanges };
+  });
 }
 
-function expectCut({ cost, warnings, notes }: PreviewResult, text: string, pods: string[]): void {
-  expect(cost?.cutsOff).toEqual({ workloads: pods.map((name) => `pod/${name}`), unseenClients: true });
-  expect(warnings.join()).toContain(text);
+function expectCut({ cost, warnings, notes, refusal, acceptChanges = [] }, text: string, pods: string[]): void {
+  const workloads = pods.map((name) => `pod/${name}`);
+  expect(cost?.cutsOff).toEqual({ workloads, unseenClients: true });
+  expect(acceptChanges).toEqual(workloads);
+  expect(refusal ?? notes.join()).toContain(text);
+  expect(warnings.join()).not.toContain("lose access");
   expect(notes.join()).not.toMatch(/no client (loses|is known)/);
 }
 
@@ -75,7 +84,7 @@ test.each<[string, EtcdSpec, EtcdSpec, string[]]>([
   ["Services of the members are deleted", service({ perMember: true }), plainSpec(), ["own-service"]],
   ["NetworkPolicy starts", plainSpec(), policy(only("last")), ["own-service"]],
   ["NetworkPolicy admits fewer", policy(only("last"), only("b")), policy(only("b")), ["last"]],
-])("what narrows is printed, and sets cutsOff: %s", async (text, from, to, pods) => {
+])("what narrows is refused for known pods or else printed, and sets cutsOff: %s", async (text, from, to, pods) => {
   expectCut(await shown(await Scenario.settled(from), to), text, pods);
 });
 
@@ -130,11 +139,15 @@ describe("a renewed Secret of tls.secrets", () => {
     return scenario;
   }
 
-  test("without an address is named by the preview, and by an update before it copies the Secret", async () => {
+  test("without an address is refused by the preview, and by an update before it copies the Secret", async () => {
     const scenario = await withAddress();
     renew(scenario, ["2001:db8::7"], 2);
     expectCut(await shown(scenario, givenSpec()), "certificate loses 192.0.2.7, which", ["address"]);
-    expect((await scenario.once(givenSpec())).warnings).toEqual([expect.stringContaining("loses 192.0.2.7")]);
+    const copy = () => scenario.world.certManager.secrets.get("db-server-copied-cert").certificate;
+    const before = copy();
+    const update = scenario.faults.run((ports) => upWithoutPreview(ports, givenSpec(), scenario.state));
+    await expect(update).rejects.toThrow("loses 192.0.2.7");
+    expect(copy()).toBe(before);
   });
 
   test("with the same names cuts nobody off", async () => {

@@ -97,7 +97,11 @@ async function previewRunning(cluster: Cluster<DriverPorts>, request: PreviewReq
     isPreview: true,
     lastCas: lastCasOf(state),
   });
-  if (request.isFirst) for (const line of accessAfter(undefined, previous).warnings) cluster.ports.report.warn(line);
+  if (request.isFirst) {
+    const { notes, warnings } = accessAfter(undefined, previous);
+    cluster.ports.report.plan(notes);
+    for (const line of warnings) cluster.ports.report.warn(line);
+  }
   cluster.ports.report.plan(own.lines);
   const changesUsers =
     maintainsUsers(spec) && (await showUsers(cluster, request, { ...summary, tokens: second.tokens }));

@@ -18,7 +18,7 @@ import { type DriverPorts, viewOf } from "./access";
 import { type Finish, finishUpdate } from "./finish";
 import * as firstHalf from "./first-half";
 import { previewSecondHalf, type UpdatePlan } from "./preview";
-import { type AskedUpdate, previousOf, rebuilding, type UpdateState, type WholeRequest } from "./state";
+import { type AskedUpdate, lastCasOf, previousOf, rebuilding, type UpdateState, type WholeRequest } from "./state";
 
 /** Does what Pulumi does around the engine: keeps the state, and applies the objects that the engine does not write. */
 export interface Applier {
@@ -50,7 +50,7 @@ export async function runUpdate(
   const possible = [...secretsOf(finished), ...(applier.state.secrets ?? []), ...secretsOf(spec)];
   const secretsInUse = [...new Map(possible.map((each) => [each.secretName, each])).values()];
   const blank = rebuild?.claims.map(({ metadata }) => metadata.uid!);
-  await applier.note({ isRunning: true, secrets: secretsInUse, blank });
+  await applier.note({ isRunning: true, secrets: secretsInUse, blank, lastCas: lastCasOf(applier.state) });
   if (rebuild) await noteWaitingClients(found).then(() => clearBlank(found, rebuild));
   await applier.applySupporting();
   const ports = rebuild ? withoutWorkload(given, rebuild) : given;
@@ -78,6 +78,7 @@ export async function runUpdate(
     isRunning: undefined,
     secrets: undefined,
     blank: undefined,
+    lastCas: undefined,
     pausedFrom: holdsServer && (request.formerTls ?? spec.tls),
     leaves: request.leaves,
     passwords: secrets,

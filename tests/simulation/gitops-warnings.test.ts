@@ -11,7 +11,7 @@ async function running(config) {
   return story;
 }
 
-test("the first update warns as the preview of a new Pulumi stack does", async () => {
+test("the first update says who can connect, as the preview of a new Pulumi stack does", async () => {
   const config = { ...A, auth: { enabled: true, secretName: "admin" } };
   const story = new GitOpsStory(config);
   const data = { username: btoa("root"), password: btoa("hush") };
@@ -19,7 +19,7 @@ test("the first update warns as the preview of a new Pulumi stack does", async (
   story.sync(renderLocked(story.source(config), true).objects);
   story.world.timeline.advance(60_000);
   await story.update(config);
-  expect(story.warnings.join()).toContain("refuses client certificates that have a common name");
+  expect(story.lines.join()).toContain("refuses client certificates that have a common name");
 });
 
 test("a Certificate that somebody has edited is restored by the pipeline", async () => {

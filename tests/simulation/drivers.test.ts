@@ -198,11 +198,6 @@ const DIFFERENCES = [
   },
   {
     of: "hosts",
-    why: "there are no pods to look at",
-    remove: without(/(?<=The preview )(finds none in the namespace, but cannot see every client|cannot see clients)/g),
-  },
-  {
-    of: "hosts",
     why: "other commands show why snapshots fail",
     remove: without(/`(kubectl|journalctl) .* shows? why/g),
   },

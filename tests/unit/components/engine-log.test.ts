@@ -27,6 +27,8 @@ const RECEIVED = [
   { message: "Plan: 2 rolling restarts\nSteps:", severity: LogSeverity.INFO, ephemeral: false },
   { message: "waiting", severity: LogSeverity.INFO, ephemeral: true },
   { message: "clients lose access", severity: LogSeverity.WARNING, ephemeral: false },
+  // It takes the warning out of the resource's row.
+  { message: "", severity: LogSeverity.INFO, ephemeral: true },
 ].map((line) => ({ ...line, urn: URN, streamid: 0 }));
 
 const servers: Server[] = [];

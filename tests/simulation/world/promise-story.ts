@@ -64,8 +64,6 @@ export class PromiseStory extends Scenario {
   /** Those that the config has neither removed nor named in `acceptChanges`. */
   private promised: Application[] = [];
   private requiresUser = false;
-  /** How many updates were refused because a client would lose access. */
-  lockouts = 0;
   private readonly log: string[] = [];
 
   constructor(private readonly schedule: PromiseSchedule) {
@@ -127,7 +125,9 @@ export class PromiseStory extends Scenario {
     if (ending instanceof Error && !(ending instanceof EngineKilled)) throw ending;
     this.disturb([]);
     this.world.timeline.advance(120_000);
-    this.promised = all.filter((each) => troubleOf(this.world, each, spec).length === 0);
+    // Once the members have reached the spec, the loss stays accepted, although etcd's users may change only later.
+    const isAccepted = (each: Application): boolean => names(this.state.spec, each);
+    this.promised = all.filter((each) => !isAccepted(each) && troubleOf(this.world, each, spec).length === 0);
     this.log.push(`killed; still working: ${this.promised.map(({ name }) => name)}`);
     return ending instanceof EngineKilled;
   }
@@ -173,7 +173,6 @@ export class PromiseStory extends Scenario {
       const offered = offeredEntries(refusal.message);
       if (offered.length === 0) return undefined;
       if (offered.some((entry) => entries.includes(entry))) throw new Error(`accepted in vain: ${refusal.message}`);
-      this.lockouts++;
       entries.push(...offered);
     }
   }
@@ -182,8 +181,7 @@ export class PromiseStory extends Scenario {
   private async update(tls: Tls | undefined, saves: Application[] = []): Promise<boolean> {
     this.log.push(`update: ${JSON.stringify(tls)}`);
     const spec = await this.accepted(tls);
-    const isNamed = ({ name }: Application): boolean =>
-      spec?.acceptChanges?.some((entry) => entry.split("/")[1] === name) === true;
+    const isNamed = (each: Application): boolean => names(spec, each);
     if (saves.some((each) => !spec || isNamed(each))) this.invariants.fail("the preview refuses its own remedy");
     if (!spec) return false;
     this.promised = this.promised.filter(
@@ -254,8 +252,7 @@ export class PromiseStory extends Scenario {
   private tls(side: "from" | "to"): Tls | undefined {
     const source: Tls | undefined = SOURCES[this.schedule[side]];
     if (!source || source.secrets) return source && { ...source, peer: { membersOnly: false } };
-    const { names } = this.schedule;
-    const hasNames = names === "always" || (names === "new" && side === "to");
+    const hasNames = this.schedule.names === "always" || (this.schedule.names === "new" && side === "to");
     const clients = this.schedule.applications.flatMap(({ shape, uses, isDeclared, entry }, index) => {
       if ((uses !== "own" && !isDeclared) || (side === "to" && entry === "removed")) return [];
       const name = `app${index}`;
@@ -275,6 +272,10 @@ export class PromiseStory extends Scenario {
     if (this.invariants.broken.length > 0) this.failures.push(...this.log);
     super.verify();
   }
+}
+
+function names(spec: EtcdSpec | undefined, { name }: Application): boolean {
+  return spec?.acceptChanges?.some((entry) => entry.split("/")[1] === name) === true;
 }
 
 const sources = Object.keys(SOURCES) as Source[];

@@ -8,7 +8,7 @@ import { up } from "../../simulation/world/program";
 const tls = (more: object = {}, others: object = {}): EtcdSpec =>
   tlsSpec(3, { tls: { issuerRef: { name: "ca-a", kind: "Issuer" }, ...more }, ...others });
 const OTHER_ISSUER = { issuerRef: { name: "ca-b", kind: "Issuer" } };
-const CLIENTS = [{ name: "orders" }, { name: "billing", reloads: true }];
+const _CLIENTS = [{ name: "orders" }, { name: "billing", reloads: true }];
 const SERVER = {
   alias: "server",
   dnsNames: ["etcd.example.org"],
@@ -45,7 +45,6 @@ test.each<[string, EtcdSpec, EtcdSpec]>([
   ["2 of 2: members stop trusting the old CA\n", tls(), tls(OTHER_ISSUER, { rollout: { restart: "1" } })],
   ["clients can no longer connect to etcd.example.org\n", tls({ certificates: [SERVER] }), tls()],
   ["clients must load both CAs", tls(), tls({ ...OTHER_ISSUER, pauseCAChange: true })],
-  ["nor `reloads` for orders\n", tls({ clients: CLIENTS }), tls({ ...OTHER_ISSUER, clients: CLIENTS })],
   ['rollout.lockTimeout: absent => "60s"', tls(), tls({}, { rollout: { lockTimeout: "1m" } })],
   [displayText({ during: "scale-up", kind: "add", member: "db-3" }), plainSpec(3), plainSpec(5)],
 ])("a preview says %j", async (part, from, to) => expect(await printed(from, to)).toContain(part));

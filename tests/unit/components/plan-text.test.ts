@@ -8,7 +8,6 @@ import { up } from "../../simulation/world/program";
 const tls = (more: object = {}, others: object = {}): EtcdSpec =>
   tlsSpec(3, { tls: { issuerRef: { name: "ca-a", kind: "Issuer" }, ...more }, ...others });
 const OTHER_ISSUER = { issuerRef: { name: "ca-b", kind: "Issuer" } };
-const _CLIENTS = [{ name: "orders" }, { name: "billing", reloads: true }];
 const SERVER = {
   alias: "server",
   dnsNames: ["etcd.example.org"],

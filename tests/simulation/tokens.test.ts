@@ -215,6 +215,7 @@ test("a workload that does not come back fails one update, and not the next, whi
   const story = await PasswordStory.begin();
   const [before, stalePods] = [story.application("app").restarts, watchTokens(story)];
   story.application("app").isBroken = true;
+  story.leavesWork = true;
   await expect(story.once(story.spec(RESTART))).rejects.toThrow(/deployment\/app to be available with a new token/);
   expect((await story.once(story.spec(RESTART))).warnings.join()).toContain("so the update continues");
   // Its old pods are left, so the restart stays due.

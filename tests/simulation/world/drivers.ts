@@ -3,6 +3,7 @@ import { failureText } from "../../../engine/driver";
 import { BASE as COMMON, GitOpsStory } from "./gitops";
 import { HostsScenario } from "./hosts/scenario";
 import { authority, issue } from "./leaves";
+import { checkNextPreview } from "./next-preview";
 import { preview, upWithoutPreview } from "./program";
 import { Deployment, DynamicState } from "./pulumi";
 import { Scenario } from "./scenario";
@@ -67,7 +68,7 @@ class OnKubernetes {
 }
 
 /** Pulumi shows the preview's lines, and the program fails if this update has recorded outages. */
-async function pulumiJob(world, { preview: runPreview, update, outputs }) {
+async function pulumiJob(world, { preview: runPreview, update, afterSuccess, outputs }) {
   const [startedAt, seen] = [world.now(), { plan: [], warnings: [], errors: [], exit: 0 }];
   try {
     const { notes, warnings, changed } = await runPreview();
@@ -75,7 +76,9 @@ async function pulumiJob(world, { preview: runPreview, update, outputs }) {
     if (!update) return { ...seen, hasChanges: changed.length > 0 };
     seen.warnings.push(...(await update()).warnings);
     const { at = 0, lines, codes = ["ETCD_OUTAGE_NEAR"] } = outputs().outages ?? {};
-    return at >= startedAt ? { ...seen, errors: lines, exit: codes[0] } : seen;
+    if (at >= startedAt) return { ...seen, errors: lines, exit: codes[0] };
+    if (changed.length > 0) await afterSuccess();
+    return seen;
   } catch (error) {
     return { ...seen, errors: error.message.split("\n"), exit: codeIn(error) };
   }
@@ -95,6 +98,7 @@ export class PulumiDriver extends OnKubernetes {
     return pulumiJob(world, {
       preview: () => faults.run((ports) => preview(account(ports), spec, state)),
       update: !isPreview && (() => faults.run((ports) => upWithoutPreview(ports, spec, state))),
+      afterSuccess: () => this.scenario.checkNextPreview(spec),
       outputs: () => state.dynamic.outputs("membership"),
     });
   }
@@ -160,17 +164,24 @@ export class HostsDriver {
   /** `more`: further inputs of the resource. */
   job(config, { isPreview, more } = {}) {
     const spec = this.specOf(config);
-    const { applications, revocations } = this.state.outputs("hosts") ?? {};
-    const given = { ...(spec.tls && this.supplied), last: { applications, revocations }, ...more };
-    const inputs = { spec, access: { hosts: [] }, owner: "organization/etcd/test", ...given };
-    this.world.data.update = { spec, startedAt: this.world.now() };
-    const deploy = (dryRun) => () =>
-      this.scenario.faults.run(spec, this.state.outputs("hosts")?.spec, async (ports) => {
-        const run = new Deployment(ports, this.state, dryRun);
-        await run.declare("hosts", inputs);
-        return { notes: run.lines, warnings: run.warnings, changed: [...run.changed.keys()] };
-      });
     const outputs = () => this.state.outputs("hosts");
-    return pulumiJob(this.world, { preview: deploy(true), update: !isPreview && deploy(false), outputs });
+    const declare = (dryRun) => async (ports) => {
+      const run = new Deployment(ports, this.state, dryRun);
+      const { applications, revocations } = outputs() ?? {};
+      const given = { ...(spec.tls && this.supplied), last: { applications, revocations }, ...more };
+      await run.declare("hosts", { spec, access: { hosts: [] }, owner: "organization/etcd/test", ...given });
+      return { notes: run.lines, warnings: run.warnings, changed: [...run.changed.keys()] };
+    };
+    this.world.data.update = { spec, startedAt: this.world.now() };
+    const { faults } = this.scenario;
+    const deploy = (dryRun) => () => faults.run(spec, outputs()?.spec, declare(dryRun));
+    const findWork = async () => {
+      const { notes, warnings, changed } = await faults.inspect(spec, declare(true));
+      // A near outage counts as a change, too. It has a warning and no plan.
+      const isReport = warnings.length > 0 && !notes.some((line) => line.startsWith("Plan:"));
+      return changed.length === 0 || isReport ? [] : [...changed, ...notes];
+    };
+    const afterSuccess = () => checkNextPreview(this.scenario, spec, findWork);
+    return pulumiJob(this.world, { preview: deploy(true), update: !isPreview && deploy(false), afterSuccess, outputs });
   }
 }

@@ -7,6 +7,7 @@ import { damagedMembers } from "./hashes";
 import type { Invariants } from "./invariants";
 import { SimulatedKube } from "./kube-port";
 import { Course, deedOf, type Moment } from "./moments";
+import { ownTime } from "./timeline";
 import { answering } from "./trial";
 import type { World } from "./world";
 
@@ -143,6 +144,14 @@ export class Faults {
       return new Promise(() => {});
     };
     return Promise.race([engine(this.ports(life, die, steps), steps), killed]);
+  }
+
+  /** Runs an engine that only reads. Nothing goes wrong, and time passes only on the engine's own clock. */
+  inspect<T>(engine: (ports: Ports) => Promise<T>): Promise<T> {
+    const still = new Faults(this.world, this.invariants);
+    still.call = (_name, _die, _args, perform) => perform();
+    const ports = still.ports({ over: false }, () => new Promise(() => {}), []);
+    return engine({ ...ports, clock: ownTime(ports.clock) });
   }
 
   private ports(life: { over: boolean }, die: () => Promise<never>, steps: Noted[]): Ports {

@@ -22,6 +22,7 @@ import { closedBootstrap, finalStage, objectKey, openBootstrap } from "../../../
 import { EngineKilled } from "./faults";
 import { provideSecrets } from "./given";
 import { SimulatedKube } from "./kube-port";
+import { checkNextPreview } from "./next-preview";
 import { assertFits, withLastApplied } from "./object-size";
 import { Scenario } from "./scenario";
 
@@ -187,34 +188,58 @@ export class GitOpsStory extends Scenario {
   }
 
   /** One run of the command. Returns whether it had anything to do. */
-  update(config, options = {}) {
+  async update(config, options = {}) {
     this.config = config;
     [this.lines, this.warnings, this.planned, this.steps, this.applies] = [[], [], [], [], []];
     const { spec } = parseSpec({ ...BASE, ...config });
     provideSecrets(this.world, spec);
     this.world.certManager.updatedAt = this.world.now();
     this.world.data.update = { spec, startedAt: this.world.now() };
+    const report = {
+      plan: (lines) => this.lines.push(...lines),
+      inform: (line) => this.lines.push(line),
+      warn: (line) => [this.lines, this.warnings].map((all) => all.push(line)),
+      step: ({ step }) => this.steps.push(displayText(step)),
+    };
+    const holder = `holder-${++this.updates}`;
     const restoreTerms = useTerms(() => this.terms);
-    const running = this.faults.run((ports) => {
+    try {
+      const hadWork = await this.faults.run((ports) => this.command({ ...ports, report }, { ...options, holder }));
+      if (hadWork && !options.isPreview) await this.checkNextPreview(spec);
+      return hadWork;
+    } finally {
+      restoreTerms();
+    }
+  }
+
+  checkNextPreview(spec) {
+    return checkNextPreview(this, spec, async () => {
+      const [lines, warnings] = [[], []];
       const report = {
-        plan: (lines) => this.lines.push(...lines),
-        inform: (line) => this.lines.push(line),
-        warn: (line) => [this.lines, this.warnings].map((all) => all.push(line)),
-        step: ({ step }) => this.steps.push(displayText(step)),
+        plan: (more) => lines.push(...more),
+        warn: (line) => warnings.push(line),
+        inform() {},
+        step() {},
       };
-      const operator = {
-        holder: `holder-${++this.updates}`,
-        server: "the simulation",
-        readLock: () => readLock(this.lock),
-        writeLock: (lock) => writeLock(this.lock, lock),
-        confirm: async () => false,
-        timeoutMs: options.timeoutMs ?? this.reviewMs + 60_000,
-        apply: (change) => this.apply(ports.kube, change),
-      };
-      const all = { ...ports, kube: this.withKept(ports.kube), report };
-      return update(options.account?.(all) ?? all, operator, this.source(config), options);
+      const isDue = await this.faults.inspect((ports) => this.command({ ...ports, report }, { isPreview: true }));
+      // A near outage counts as a change, too. It has a warning and no plan.
+      const hasPlan = lines.some((line) => /^(Plan|Objects|Steps for users):/.test(line));
+      return isDue && (hasPlan || warnings.length === 0) ? lines : [];
     });
-    return running.finally(restoreTerms);
+  }
+
+  private command(ports, options) {
+    const operator = {
+      holder: options.holder,
+      server: "the simulation",
+      readLock: () => readLock(this.lock),
+      writeLock: (lock) => writeLock(this.lock, lock),
+      confirm: async () => false,
+      timeoutMs: options.timeoutMs ?? this.reviewMs + 60_000,
+      apply: (change) => this.apply(ports.kube, change),
+    };
+    const all = { ...ports, kube: this.withKept(ports.kube) };
+    return update(options.account?.(all) ?? all, operator, this.source(this.config), options);
   }
 
   private async apply(kube, change) {

@@ -49,6 +49,8 @@ export class MigratingStack extends Scenario {
       const claim = this.world.volumes.object(name)!;
       this.world.surroundings.set(`${claim.kind}/${name}`, { ...claim, metadata: { name, annotations } });
     }
+    // These copies of the PVCs never get the annotations that an update writes.
+    this.leavesWork = true;
     this.deleteWorkload();
     // The next update creates the Services before it asks for them.
     this.world.hadWorkload = false;

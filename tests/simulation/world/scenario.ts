@@ -26,6 +26,7 @@ import { isGiven, provideSecrets } from "./given";
 import { givenCa } from "./habits";
 import { Invariants } from "./invariants";
 import { accepts } from "./leaves";
+import { checkNextPreview } from "./next-preview";
 import { bundleOf, livePod, secretsOf } from "./pods";
 import { OWNER, preview, State, type UpdateResult, up } from "./program";
 import { askAgain } from "./requests";
@@ -69,6 +70,8 @@ export class Scenario {
   /** How many updates were run since things began to go wrong, and how the last one came to its end. */
   updates = 0;
   ending: Ending = "at once";
+  /** See `checkNextPreview`. */
+  leavesWork = false;
   /** The last spec with TLS that was asked for. */
   private withTls: EtcdSpec | undefined;
 
@@ -102,7 +105,9 @@ export class Scenario {
     const { deletedByHand, rolledByHand } = this.world.people;
     const evictions = this.invariants.evictions.length;
     try {
-      return await this.faults.run((ports) => up(ports, spec, this.state));
+      const result = await this.faults.run((ports) => up(ports, spec, this.state));
+      if (result.preview.changed.length > 0) await this.checkNextPreview(spec);
+      return result;
     } catch (error) {
       checkCode(error, this.invariants);
       const evicted = this.invariants.evictions.length !== evictions;
@@ -113,6 +118,15 @@ export class Scenario {
       if (error instanceof Refusal && (evicted || touched)) this.invariants.fail("a refusal changed something");
       throw error;
     }
+  }
+
+  checkNextPreview(spec: EtcdSpec): Promise<void> {
+    return checkNextPreview(this, spec, async () => {
+      const { planned, changed, warnings } = await this.faults.inspect((ports) => preview(ports, spec, this.state));
+      // Membership has changes while it has something to report.
+      const reports = warnings.length > 0 || this.state.dynamic.outputs("membership")?.outages;
+      return [...planned, ...changed.filter((kind) => !(reports && kind === "membership"))];
+    });
   }
 
   /** What nothing but an update changes: frozen objects, to be compared by identity. */

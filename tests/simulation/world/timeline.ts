@@ -1,3 +1,5 @@
+import type { Clock } from "../../../engine/ports";
+
 /** How often the world looks at itself: elections, writes, readiness. */
 const TICK_MS = 200;
 
@@ -52,6 +54,15 @@ export class Timeline {
       this.tick();
     });
   }
+}
+
+/** A clock whose sleep reaches deadlines, but leaves the world as it is. */
+export function ownTime(clock: Clock): Clock {
+  let slept = 0;
+  const sleep = async (ms: number): Promise<void> => {
+    slept += ms;
+  };
+  return { ...clock, monotonic: () => clock.monotonic() + slept, sleep };
 }
 
 /**

@@ -6,6 +6,7 @@ import { SimulatedEtcd } from "../etcd-port";
 import { EngineKilled } from "../faults";
 import type { Invariants } from "../invariants";
 import type { RaftMember } from "../raft";
+import { ownTime } from "../timeline";
 import { CHANGING, type Command, type Machine } from "./machine";
 import type { HostsWorld } from "./world";
 
@@ -95,6 +96,14 @@ export class HostFaults {
       };
       engine(this.ports(spec, earlier, life, die)).then(resolve, reject);
     });
+  }
+
+  /** Runs an engine that only reads. Nothing goes wrong, and time passes only on the engine's own clock. */
+  inspect<T>(spec: EtcdSpec, engine: (ports: HostsPorts) => Promise<T>): Promise<T> {
+    const still = new HostFaults(this.world, this.invariants);
+    still.call = async (_machine, _name, _die, perform) => perform();
+    const ports = still.ports(spec, spec, { over: false }, () => {});
+    return engine({ ...ports, clock: ownTime(ports.clock) });
   }
 
   private ports(spec: EtcdSpec, earlier: EtcdSpec | undefined, life: { over: boolean }, die: () => void): HostsPorts {

@@ -9,6 +9,7 @@ import { checkCode } from "../failures";
 import { EngineKilled } from "../faults";
 import { Invariants } from "../invariants";
 import { authority, issue } from "../leaves";
+import { checkNextPreview } from "../next-preview";
 import { ANY_NAME } from "../specs";
 import type { Ending } from "../tally";
 import { BEGINNING } from "../timeline";
@@ -60,6 +61,8 @@ export class HostsScenario {
   readonly failures: string[] = [];
   updates = 0;
   ending: Ending = "at once";
+  /** See `checkNextPreview`. */
+  leavesWork = false;
   /** What Pulumi's state has. */
   private earlier: EarlierHosts | undefined;
   /** The value of `rollout.replace`, which stays in the config. */
@@ -194,6 +197,12 @@ export class HostsScenario {
       if (difference) this.invariants.fail(difference);
     });
     this.earlier = { spec: request.spec, ...(request.ca !== undefined && { ca: request.ca }) };
+    await checkNextPreview(this, request.spec, async () => {
+      const { plan, drift } = await this.faults.inspect(request.spec, (ports) =>
+        previewHosts(ports, request, this.earlier),
+      );
+      return [...plan, ...drift];
+    });
   }
 
   private request(goal: HostGoal): HostsRequest {

@@ -26,17 +26,17 @@ export class EngineReport implements ReportPort {
 
   /** Reports a plan as one message, so that no other lines interleave. `steps`: the steps that the lines describe. */
   plan(lines: string[], steps: PlanStep[] = []): void {
-    if (lines.length > 0) this.log(lines.map((line) => wrap(line)).join("\n"));
+    if (lines.length > 0) this.keep(lines.map((line) => wrap(line)).join("\n"), "info");
     if (steps.length > 0) publishPlan(this.urn, steps);
   }
 
   /** For lines that the user must act on. */
   warn(line: string): void {
-    if (!this.update?.hasWarned(line)) this.keepWarning(wrapWarning(line));
+    if (!this.update?.hasWarned(line)) this.keep(wrapWarning(line), "warning");
   }
 
   warnWithCode(line: string, code: string[]): void {
-    this.keepWarning([wrapWarning(line), ...code.map((each) => `  ${each}`)].join("\n"));
+    this.keep([wrapWarning(line), ...code.map((each) => `  ${each}`)].join("\n"), "warning");
   }
 
   /** Stays in the resource's row while the command waits for the user. */
@@ -56,8 +56,8 @@ export class EngineReport implements ReportPort {
   }
 
   /** Without a terminal, Pulumi prints a row's last message again whenever the row changes. An empty one ends that. */
-  private keepWarning(message: string): void {
-    this.log(message, { severity: "warning" });
+  private keep(message: string, severity: LogLine["severity"]): void {
+    this.log(message, { severity });
     this.log("", { ephemeral: true });
   }
 

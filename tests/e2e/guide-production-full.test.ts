@@ -18,10 +18,13 @@ const NAMESPACE = "orders";
 
 const block = (after: string, language: "ts" | "sh" = "sh") => readmeBlock(after, language, "docs/production.md");
 
-/** Also finds the Kubernetes provider's warnings, which are only in a resource's row. Our plugins come from the PATH. */
+/**
+ * Also finds the Kubernetes provider's warnings, which are only in a resource's row. That provider shows the progress of
+ * any Deployment as warnings, and our plugins come from the PATH.
+ */
 async function quietly(command: Promise<string>): Promise<void> {
   const output = await command;
-  expect(output.match(/^.*\bwarning: (?!using pulumi-).*/gm) ?? []).toEqual([]);
+  expect(output.match(/^(?!.*v1:Deployment orders creating).*\bwarning: (?!using pulumi-).*/gm) ?? []).toEqual([]);
   expect(output).not.toMatch(/Note that .*lose access/);
 }
 

@@ -23,12 +23,14 @@ const REPORT = `
   report.plan(["Plan: 2 rolling restarts", "Steps:"]);
   report.progress("waiting");
   report.warn("clients lose access");`;
+/** It takes the message before it out of the resource's row. */
+const CLEAR = { message: "", severity: LogSeverity.INFO, ephemeral: true };
 const RECEIVED = [
   { message: "Plan: 2 rolling restarts\nSteps:", severity: LogSeverity.INFO, ephemeral: false },
+  CLEAR,
   { message: "waiting", severity: LogSeverity.INFO, ephemeral: true },
   { message: "clients lose access", severity: LogSeverity.WARNING, ephemeral: false },
-  // It takes the warning out of the resource's row.
-  { message: "", severity: LogSeverity.INFO, ephemeral: true },
+  CLEAR,
 ].map((line) => ({ ...line, urn: URN, streamid: 0 }));
 
 const servers: Server[] = [];
@@ -193,7 +195,7 @@ test("after a failure, later lines go to the engine again", async () => {
   );
   const script = `${REPORT} require("./dist/components/providers/engine-log").logged().then(() => report.plan(["later"]));`;
   expect(await provider([address], script)).not.toContain("later");
-  expect(received.at(-1)).toMatchObject({ message: "later" });
+  expect(received.at(-2)).toMatchObject({ message: "later" });
 });
 
 test("a check ends only when its lines are out, because the CLI then kills the process", async () => {

@@ -50,6 +50,7 @@ export function* refusals(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[])
     yield problem("tls", undefined, rule, "Make two updates, with intermediate settings that are compatible with both");
   }
   yield* mixedAllowedNames(old, next);
+  yield* namesWithOtherSecret(old, next);
   yield* lostPeerLimit(old, next);
   yield* keptKeys(old, next);
   yield* keysForOtherIssuer(old, next);
@@ -184,6 +185,18 @@ function* mixedAllowedNames(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProbl
     const fix = "Make three updates: allow the old and the new name, change the certificate, then drop the old name";
     yield { path, value, rule, fix };
   }
+}
+
+/** An update presents the client certificate of the previous Secret until every member has restarted. */
+function* namesWithOtherSecret({ tls: old }: EtcdSpec, { tls: next }: EtcdSpec): Iterable<ConfigProblem> {
+  const [before, after] = [old!.client.allowedNames, next!.client.allowedNames];
+  if (!after || certificateOf(old, "client")?.secretName === certificateOf(next, "client")?.secretName) return;
+  // Every list admits the certificate that the package has requested for a list.
+  if (before && (!old!.secrets || before.every((name) => after.includes(name)))) return;
+  const rule =
+    "cannot admit fewer clients while the client certificate moves to another Secret: restarted members could refuse pulumi-etcd";
+  const fix = `Make two updates: change the certificates with ${before ? "the previous list" : "`any`"} here, and the list before or after that`;
+  yield problem("tls.client.allowedNames", after, rule, fix);
 }
 
 /** With rotationPolicy Never, cert-manager cannot change the key, and never issues the certificate. */

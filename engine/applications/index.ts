@@ -7,7 +7,7 @@ export { isFinished, type PodSpec, type References, referencesOf } from "./refer
 export { restartApplication, restartStep } from "./restart";
 export { hasNewPassword, hasNewTokens, passwordStamp, restartToSignIn, signInStamp } from "./sign-in";
 export { readOnce, readUndeclared } from "./undeclared";
-export { readVisibleClients, startedWithNewFiles, type VisibleClient } from "./visible";
+export { hasCertificatesOf, readVisibleClients, startedWithNewFiles, type VisibleClient } from "./visible";
 export {
   type Application,
   createdAt,

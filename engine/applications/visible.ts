@@ -2,6 +2,7 @@ import { type EtcdSpec, heldSecretName, type LeafSpec, ownCertificates, roleOf, 
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { tolerate } from "../ports";
+import { chainsTo } from "../x509";
 import { endpointReader } from "./addresses";
 import type { Endpoint } from "./endpoints";
 import { readFiles } from "./loaded";
@@ -97,6 +98,16 @@ export async function startedWithNewFiles(cluster: KubeCluster, client: VisibleC
   if (!held || client.orphans.length > 0) return false;
   const { leaves } = await readFiles(cluster, client, "");
   return client.createdAt > Math.max(createdAt(held), ...leaves.map(({ writtenAt }) => writtenAt));
+}
+
+/** Whether the pod has started with the certificates that its Secrets have now, and these CAs have signed them. */
+export async function hasCertificatesOf(cluster: KubeCluster, client: VisibleClient, cas: string): Promise<boolean> {
+  const { leaves } = await readFiles(cluster, client, "");
+  const chains = await readCertificates(
+    cluster,
+    client.leaves.map(({ secretName }) => secretName),
+  );
+  return leaves.every(({ writtenAt }) => client.createdAt > writtenAt) && chains.every((pem) => chainsTo(pem, cas));
 }
 
 function isOwn({ name, workload }: EtcdSpec, pod: KubeObject): boolean {

@@ -1,4 +1,4 @@
-import { keyName, type LeafAlias } from "../../../config";
+import { keyName, type LeafAlias, roleOf } from "../../../config";
 import type { VisibleClient } from "../../applications";
 
 /** A change that locks some clients out. The text fields are clauses of the refusal and of the plan. */
@@ -52,6 +52,21 @@ export async function usesTls(client: VisibleClient): Promise<boolean> {
 
 export async function usesPlaintext(client: VisibleClient): Promise<boolean> {
   return (await client.endpoints()).some((endpoint) => !endpoint.usesTls);
+}
+
+export function keepsOldFiles(client: VisibleClient): boolean {
+  return usesOurFiles(client) && !client.keepsUp;
+}
+
+/** While the server keeps its CA, only a new client certificate makes an update restart a workload. */
+export function keepsOldCertificate(client: VisibleClient): boolean {
+  const roles = client.leaves.map(({ alias }) => roleOf(alias));
+  return keepsOldFiles(client) || (roles.length > 0 && !roles.includes("client"));
+}
+
+/** The client may still have a certificate from elsewhere, which the preview does not read. */
+export async function lacksOurCertificate(client: VisibleClient): Promise<boolean> {
+  return client.leaves.length === 0 && usesTls(client);
 }
 
 export async function isClient(client: VisibleClient): Promise<boolean> {

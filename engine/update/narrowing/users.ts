@@ -27,8 +27,11 @@ export function userCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
 
 function loginCause(previous: EtcdSpec, spec: EtcdSpec): Cause {
   const { users } = spec.auth!;
+  // A pod keeps using its old certificate unless the update makes it load the new one.
+  const shown = (leaf: LeafSpec, keepsUp: boolean): LeafSpec =>
+    keepsUp || previous.tls?.secrets ? leaf : (certificateOf(previous.tls, leaf.alias) ?? leaf);
   const signsIn = (client: VisibleClient): boolean =>
-    hasPassword(client, spec) || client.leaves.some((leaf) => !users || mayHaveUser(leaf, spec));
+    hasPassword(client, spec) || client.leaves.some((leaf) => !users || mayHaveUser(shown(leaf, client.keepsUp), spec));
   return {
     kind: "user/login",
     change: "etcd starts requiring a user",
@@ -106,7 +109,8 @@ function renamedCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
 
 /** The config does not know the common names of `tls.secrets`. */
 function mayHaveUser(leaf: LeafSpec, spec: EtcdSpec): boolean {
-  return spec.tls?.secrets !== undefined || isUser(userOf(leaf, spec), spec);
+  const isSupplied = spec.tls?.secrets && certificateOf(spec.tls, leaf.alias)?.secretName === leaf.secretName;
+  return Boolean(isSupplied) || isUser(userOf(leaf, spec), spec);
 }
 
 function isUser(name: string | undefined, spec: EtcdSpec): boolean {

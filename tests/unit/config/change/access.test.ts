@@ -92,3 +92,12 @@ test("allowed names together with metrics over TLS get a warning, once", () => {
   expect(accessAfter(specOf(tls), both).warnings).toEqual([expect.stringContaining("refuses the metrics exporter")]);
   expect(accessAfter(both, both).warnings).toEqual([]);
 });
+
+test("names are not narrowed while the client certificate moves to another Secret, but before or after that", () => {
+  const [own, listed] = [{ ca: {} }, { client: { allowedNames: [] } }];
+  const change = (from, to) => () => classify(specOf(from), specOf(to));
+  expect(change(own, { issuer: {}, ...listed })).toThrow("etcd:tls.client.allowedNames = []: cannot admit fewer");
+  expect(change({ ...own, ...listed }, { issuer: {}, ...listed })).not.toThrow();
+  expect(change(own, { issuer: {}, client: any })).not.toThrow();
+  expect(change({ issuer: {} }, { ...shared, ...listed })).not.toThrow();
+});

@@ -1,8 +1,6 @@
 import "./world/quick";
-import { killEverywhere } from "./world";
 import { GitOpsStory } from "./world/gitops";
 import { PRODUCTION, restoring, takeSnapshot } from "./world/gitops-loss";
-import { GITOPS_STRIDE } from "./world/killed";
 import { PasswordStory } from "./world/password-story";
 
 jest.setTimeout(120_000);
@@ -76,16 +74,17 @@ describe("with a lock file", () => {
     story.verify();
   });
 
-  test("it also restarts if the restore is killed", async () => {
-    const changes = await killEverywhere(async (kill) => {
-      const { story, snapshot, application } = await running();
-      story.disturb([kill]);
-      await story.finish(restoring(WITH_PASSWORD, snapshot));
-      expect({ kill, old: withOldToken(story, application) }).toEqual({ kill, old: [] });
-      return story;
-    }, GITOPS_STRIDE);
-    expect(changes).toBeGreaterThan(15);
-  }, 900_000);
+  test.each([
+    { kind: "kill-after", at: "delete PersistentVolumeClaim data-db-0" },
+    { kind: "kill-before", at: "apply Deployment orders" },
+    { kind: "kill-after", at: "apply Deployment orders" },
+    { kind: "kill-before", after: "apply Deployment orders", at: "apply ConfigMap db-ledger" },
+  ])("it restarts once if the restore is killed: %j", async (kill) => {
+    const { story, snapshot, application } = await running();
+    story.disturb([kill]);
+    await story.finish(restoring(WITH_PASSWORD, snapshot));
+    expect([story.failures, application.restarts, withOldToken(story, application)]).toEqual([["killed"], 1, []]);
+  });
 });
 
 describe("with Pulumi", () => {

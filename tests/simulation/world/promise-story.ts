@@ -134,6 +134,8 @@ export class PromiseStory extends Scenario {
 
   /** Follows a remedy of every refusal. `saves`: the applications that must work now, without being accepted. */
   private async advise(from: Tls, to: Tls | undefined, choice: number) {
+    // No remedy for a client is meant to end a refusal of the config itself.
+    if (!(await this.accepted(to))) return undefined;
     let remedy: Remedy | undefined;
     const saves: Application[] = [];
     // The second half, or a remedy itself, may bring up another cause.

@@ -14,7 +14,9 @@ jest.setTimeout(120_000);
 
 const issuer = (name, more) => ({ tls: { issuerRef: { name, kind: "Issuer" }, ...more } });
 const [A, B] = [issuer("ca-a"), issuer("ca-b")];
-const own = (generation, more) => ({ tls: { issuer: { generation }, clients: [{ name: "orders" }], ...more } });
+const own = (generation, more) => ({
+  tls: { issuer: { generation }, clients: [{ name: "orders", reloads: true }], ...more },
+});
 const given = {
   tls: {
     secrets: { server: "given-given-server", peer: "given-given-peer", client: "given-given-client" },
@@ -39,7 +41,7 @@ describe.each(["kubectl", "argo"])("with %s", (pipeline) => {
 
   test.each([
     ["TLS is added", {}, own(1), 6],
-    ["TLS is removed", own(1), {}, 6],
+    ["TLS is removed", own(1), { acceptChanges: ["client/orders"] }, 6],
     ["the CA is rotated", own(1), own(2), 6],
     ["the certificates are rotated", A, issuer("ca-a", { rotate: "1" }), 0],
     ["the issuer changes", A, B, 6],

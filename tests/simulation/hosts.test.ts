@@ -142,9 +142,14 @@ test("new hosts and another CA are refused together", async () => {
 
 test("a simulated host knows every script that the real ports send to their own members", async () => {
   const [machine] = (await liveOnHosts({ replicas: 1, change: "template", faults: [] })).world.machines;
-  const scripts = ["scripts", "data-scripts", "activation-scripts", "unit-check-scripts", "revocation-scripts"].flatMap(
-    (file) => Object.keys(require(`../../engine/adapters/hosts/${file}`)),
-  );
+  const scripts = [
+    "scripts",
+    "data-scripts",
+    "activation-scripts",
+    "unit-check-scripts",
+    "revocation-scripts",
+    "dependent-scripts",
+  ].flatMap((file) => Object.keys(require(`../../engine/adapters/hosts/${file}`)));
   const known = Object.keys({ ...machine.commands, ...machine.data.commands }).map((name) => `${name}Script`);
   expect(known.sort()).toEqual(scripts.filter((name) => name.endsWith("Script")).sort());
 });

@@ -14,7 +14,7 @@ test.each([
   const scenario = await Scenario.settled(from);
   const { outcome, preview } = await scenario.once(to);
   expect(outcome.restarts).toHaveLength(restarts);
-  expect(preview.warnings.flatMap((line) => /port (\d+) stops serving HTTP/.exec(line)?.[1] ?? [])).toEqual(lost);
+  expect(preview.notes.flatMap((line) => /port (\d+) stops serving HTTP/.exec(line)?.[1] ?? [])).toEqual(lost);
   scenario.verify();
 });
 
@@ -67,8 +67,6 @@ describe("the preview tells who must retry", () => {
 
   test("the advice to move HTTP clients excepts those that do not retry", async () => {
     const { preview } = await (await Scenario.settled(tlsSpec())).once(tlsSpec(3, KEY));
-    expect(preview.warnings).toContainEqual(
-      expect.stringMatching(/stops serving HTTP.*leave etcd:settings.httpPort out/),
-    );
+    expect(preview.notes).toContainEqual(expect.stringMatching(/stops serving HTTP.*leave etcd:settings.httpPort out/));
   });
 });

@@ -10,7 +10,7 @@ const DOMAIN = ".data.svc.cluster.local";
 const ON = { qualifiedNamesOnly: true };
 const from = (name: string, tls = {}, more = {}): EtcdSpec =>
   tlsSpec(3, {
-    tls: { issuerRef: { name, kind: "Issuer" }, clients: [{ name: "orders" }], ...ANY_NAME, ...tls },
+    tls: { issuerRef: { name, kind: "Issuer" }, clients: [{ name: "orders", reloads: true }], ...ANY_NAME, ...tls },
     ...more,
   });
 

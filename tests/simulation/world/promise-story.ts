@@ -218,7 +218,8 @@ export class PromiseStory extends Scenario {
   /** A preview cannot name a workload without pods. Only a pause that keeps its certificate promises anything to it. */
   private isForeseeable(application: Application, { tls }: EtcdSpec): boolean {
     const { isIdle, entry = "kept", uses } = this.drawnOf(application);
-    return !isIdle || (tls?.pauseCAChange === true && entry === "kept" && uses !== "server");
+    const admitsFewer = this.schedule.users === "new" || this.schedule.names === "new";
+    return !isIdle || (!admitsFewer && tls?.pauseCAChange === true && entry === "kept" && uses !== "server");
   }
 
   /** What the user does during a pause: each application restarts with its next Secret, or is retired. */

@@ -42,9 +42,13 @@ export function assertAccess(spec: EtcdSpec, application: string, plaintext: boo
 }
 
 /** A plaintext connection has no certificate, so a user without a password cannot sign in on it. */
-export function plaintextWarning({ auth, tls }: EtcdSpec, application: string): ConfigProblem | undefined {
+export function plaintextWarning(spec: EtcdSpec, application: string): ConfigProblem | undefined {
+  const { auth, tls } = spec;
   const user = auth?.enabled && tls ? auth.users?.find(({ name }) => name === application) : undefined;
-  if (!user || user.secretName) return undefined;
+  // When TLS is removed, the application gets the password of a new user, which has no certificate.
+  const names = Object.keys(applicationSecrets(spec));
+  if (!user || user.secretName || auth!.users!.some((each) => each.secretName && !names.includes(each.name)))
+    return undefined;
   return {
     path: `${callOf(application)}.plaintext`,
     value: true,

@@ -134,7 +134,7 @@ export function* warnings(spec: EtcdSpec): Iterable<ConfigProblem> {
   if (!spec.hosts) yield* dnsNameWarnings(tls);
   if (tls?.client.alsoPlaintext) {
     const rule = "plaintext clients on port 2379 are not encrypted and need no certificate";
-    yield problem("tls.client.alsoPlaintext", true, rule, "Remove it as soon as every client uses TLS");
+    yield problem("tls.client.alsoPlaintext", true, rule, "Remove it when every client has moved");
   }
   if (tls?.client.auth === "none" && !spec.auth?.enabled) {
     const rule = "anyone who can reach port 2379 has access, unless etcd's own authentication is enabled";

@@ -22,6 +22,8 @@ export interface Acceptance {
   has(client: string): boolean;
   /** Whether the config names the client, but only in entries that an earlier update has used. */
   isUsedUp(client: string): boolean;
+  /** The entries that count, but name none of these clients. */
+  besides(clients: string[]): string[];
   /** The entry that would accept the loss of this client. */
   entryFor(client: string): string;
 }
@@ -37,6 +39,8 @@ export async function readAcceptance(change: Change): Promise<Acceptance> {
   return {
     has,
     isUsedUp: (client) => !has(client) && entriesFor(client).length > 0,
+    besides: (clients) =>
+      entriesOf(change).filter((entry) => isValid(entry) && !clients.flatMap(entriesFor).includes(entry)),
     entryFor(client) {
       let entry = client;
       for (let token = 2; !isValid(entry); token++) entry = `${client}/${token}`;

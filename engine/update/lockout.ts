@@ -107,18 +107,20 @@ async function unacceptedProblems(change: Change, losses: Loss[]): Promise<{ los
   const unasked = losses.filter(({ cause, known }) => !cause.isAsked && known.length > 0);
   if (unasked.length === 0) return [];
   const acceptance = await readAcceptance(change);
+  const unused = acceptance.besides(unasked.flatMap(({ known }) => known));
   return unasked.flatMap((loss) => {
     const names = loss.known.filter((name) => !acceptance.has(name));
-    return names.length > 0 ? { loss, problem: problemOf(loss, names, acceptance) } : [];
+    return names.length > 0 ? { loss, problem: problemOf(loss, names, acceptance, unused) } : [];
   });
 }
 
-function problemOf({ cause, fix }: Loss, names: string[], acceptance: Acceptance): CodedProblem {
+function problemOf({ cause, fix }: Loss, names: string[], acceptance: Acceptance, unused: string[]): CodedProblem {
   const { kind, change, victims, isUncertain } = cause;
   const rule = `${listed(names)} ${isUncertain ? "may" : "would"} lose access: ${change}, which cuts off ${victims}`;
   const entries = names.map((name) => JSON.stringify(acceptance.entryFor(name))).join(", ");
   const used = names.some(acceptance.isUsedUp) ? ", whose entries count for one update only" : "";
-  const accept = `To accept the loss for this change, add ${entries} to ${keyName("acceptChanges")}${used}`;
+  const typo = unused.length > 0 ? `. Check the spelling of ${listed(unused)} there` : "";
+  const accept = `To accept the loss for this change, add ${entries} to ${keyName("acceptChanges")}${used}${typo}`;
   return codedProblem("ETCD_CLIENT_LOCKOUT", pathOf(kind), undefined, rule, `To prevent this, ${fix}. ${accept}`);
 }
 

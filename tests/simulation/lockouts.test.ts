@@ -142,6 +142,26 @@ test("without a preview, a NetworkPolicy is refused before it is written", async
   await update(admitting("shop"));
 });
 
+test("a misspelt entry accepts nothing, and the refusal points to it", async () => {
+  const { scenario, spec } = await withApplication();
+  const update = scenario.once(spec(CA_B, {}, { acceptChanges: ["deployment/chekout"] }));
+  await expect(update).rejects.toThrow(/add "deployment\/checkout".*Check the spelling of deployment\/chekout/);
+});
+
+test("a user that is renamed without its certificate stops the update, and one that is removed does not", async () => {
+  const spec = (...names) => {
+    const users = names.map((name) => ({ name, permissions: [{ prefix: "/" }] }));
+    return tlsSpec(1, { ...config(CA_A, { reloads: true }), auth: { secretName: "root", enabled: true, users } });
+  };
+  const scenario = new Scenario(spec("checkout"));
+  const data = { username: btoa("root"), password: btoa("secret") };
+  scenario.world.secrets.set("root", { kind: "Secret", metadata: { name: "root", resourceVersion: "1" }, data });
+  await scenario.until(spec("checkout"));
+  await expect(scenario.once(spec("chekout"))).rejects.toThrow("client/checkout would lose access");
+  await scenario.once(spec());
+  expect(Object.keys(scenario.world.accounts.known.users)).toEqual(["root"]);
+});
+
 test("a list of allowed names stops for a client of the HTTP gateway", async () => {
   const spec = (client) => tlsSpec(1, config(CA_A, { commonName: "", reloads: true }, { client }));
   const scenario = await Scenario.settled(spec({}));

@@ -23,7 +23,7 @@ export function schemeCauses(planning: Planning, { pods }: Observation): Cause[]
         kind: "scheme",
         change: "members stop serving TLS",
         victims: "clients that use https:// or mount the certificates",
-        fix: `keep ${keyName("tls")}, with \`${keyName("tls.client.alsoPlaintext")}: true\`, until they have moved to http:// and mount no certificate`,
+        fix: `keep ${keyName("tls")}, with \`${keyName("tls.client.alsoPlaintext")}: true\`, until they have moved to http:// and mount no certificate${spec.auth?.enabled ? ". They then need a password: see docs/tls.md#remove-tls" : ""}`,
         hits: usesTls,
         proves: async (client) => client.needsOurFiles || (await client.endpoints()).some((each) => each.usesTls),
         // Only now do they have a way to connect without TLS.

@@ -39,6 +39,7 @@ export async function caCauses(planning: Planning, trust: Trust | undefined): Pr
       change: "this update completes the CA rotation",
       ...(previous?.tls?.pauseCAChange && {
         fix: `restart them before you remove \`${keyName("tls.pauseCAChange")}: true\``,
+        fixFor: undefined,
       }),
       // Removing the key says that the clients have moved. The first half may already have stored its removal.
       ...((previous?.tls?.pauseCAChange || planning.request.isFirstHalf) && { entries: [], hitsAll: false }),

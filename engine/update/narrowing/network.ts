@@ -165,6 +165,9 @@ function policyCauses(before: Peer[] | undefined, after: Peer[] | undefined): Ca
       change: before ? "the NetworkPolicy admits fewer clients" : "a NetworkPolicy starts restricting port 2379",
       victims: "clients that the NetworkPolicy does not select",
       fix: `add them to \`${keyName("networkPolicy.clients")}\``,
+      fixFor: ([pod]) =>
+        pod &&
+        `select them in \`${keyName("networkPolicy.clients")}\` by the labels that their pods have now, such as ${JSON.stringify(pod.labels)}. New labels need an earlier update`,
       hits: async (client) =>
         (!before || maySelect(before, client)) && !maySelect(after, client) && (await isClient(client)),
       // Another policy may admit them.

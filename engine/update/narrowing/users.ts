@@ -63,6 +63,9 @@ function narrowedCauses(before: UserSpec, previous: EtcdSpec, spec: EtcdSpec): C
     leaves.some(({ alias }) =>
       [spec, ...(keepsUp ? [] : [previous])].some((each) => userOf(certificateOf(each.tls, alias), each) === name),
     );
+  // A user that gives way to one that nobody can sign in as was renamed without its certificate.
+  const entries = (spec.tls?.clients ?? []).filter((leaf) => userOf(leaf, spec) === name).map(({ alias }) => alias);
+  const isMisspelt = !after && entries.length > 0 && hasUnreachableUser(previous, spec);
   const keys = lost.map(({ access, prefix, key }) => `${access} on ${JSON.stringify(prefix ?? key)}`).join(", ");
   return [
     {
@@ -71,10 +74,20 @@ function narrowedCauses(before: UserSpec, previous: EtcdSpec, spec: EtcdSpec): C
       victims: `clients that sign in as ${name}`,
       fix: `keep \`${keyName("auth.users")}[${name}]\` as it was, as long as they need it`,
       hits: (client) => shows(client) || (secretName !== undefined && client.secrets.includes(secretName)),
-      isAsked: true,
+      isAsked: !isMisspelt,
+      entries: isMisspelt ? entries : [],
       isUncertain: after !== undefined,
     },
   ];
+}
+
+/** Whether a new user has neither a password nor a certificate of the cluster. */
+function hasUnreachableUser(previous: EtcdSpec, spec: EtcdSpec): boolean {
+  const known = [
+    ...(previous.auth?.users ?? []).map(({ name }) => name),
+    ...ownCertificates(spec.tls).map((leaf) => userOf(leaf, spec)),
+  ];
+  return spec.auth!.users!.some(({ name, secretName }) => !secretName && !known.includes(name));
 }
 
 function isGranted({ access, prefix, key }: PermissionSpec, granted: PermissionSpec[]): boolean {

@@ -20,6 +20,7 @@ import {
   stageOf,
   trustRevision,
 } from "../../../manifests";
+import { offeredEntries } from "./client-promise";
 import { checkCode } from "./failures";
 import { EngineKilled, type Fault, Faults } from "./faults";
 import { isGiven, provideSecrets } from "./given";
@@ -219,7 +220,10 @@ export class Scenario {
         if (error.message.includes(EDITED_IMAGE)) this.world.people.restoreImage();
         const isTooEarly = error.message.includes("Remove it when adding TLS");
         if (isTooEarly) asked = JSON.parse(JSON.stringify({ ...asked, tls: { ...asked.tls, rotate: undefined } }));
-        const advised = isTooEarly || deleteVolumes(this.world, error.message);
+        // Advice that is taken as well, for entries of `tls.clients` that stand for no simulated application.
+        const entries = offeredEntries(error.message).filter((entry) => entry.startsWith("client/"));
+        if (entries.length > 0) asked = { ...asked, acceptChanges: entries };
+        const advised = isTooEarly || entries.length > 0 || deleteVolumes(this.world, error.message);
         if (this.faults.killsAlone && !(error instanceof EngineKilled) && !advised)
           this.invariants.fail(`an update failed although nothing went wrong: ${error.message}`);
         if (revert && error instanceof EngineKilled) {

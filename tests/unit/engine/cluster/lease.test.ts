@@ -291,7 +291,7 @@ test("hosts are not removed while another update changes them", async () => {
   const server = new Server();
   let removals = 0;
   const survey = async () => [{ name: "a", owner: "me", hasTemplate: true, isForeign: true }];
-  const hosts = { survey, keep: async () => {}, uninstall: async () => void removals++ };
+  const hosts = { survey, dependents: async () => [], keep: async () => {}, uninstall: async () => void removals++ };
   const { kube: _, ...others } = server.ports();
   const lock = { ...platformPorts(server.ports()).lock, remove: async () => {} };
   const ports = { ...others, lock, hosts } as unknown as HostsPorts;

@@ -32,7 +32,7 @@ export function ownCaSpec(replicas = 3, tls: Record<string, unknown> = {}): Etcd
 
 /** With an issuer of its own, and a certificate for an application. */
 export function ownIssuerSpec(replicas = 3, tls: Record<string, unknown> = {}): EtcdSpec {
-  return tlsSpec(replicas, { tls: { issuer: {}, clients: [{ name: "orders" }], ...tls } });
+  return tlsSpec(replicas, { tls: { issuer: {}, clients: [{ name: "orders", reloads: true }], ...tls } });
 }
 
 /** On Secrets that somebody else maintains, whose leaves are of that CA. */

@@ -123,10 +123,9 @@ describe("the peer port", () => {
     expect(onHosts(config, provided).spec.tls.peer).toEqual(isLimited ? { membersOnly: true } : undefined);
   });
 
-  test("a change to given Secrets warns that the limit goes", () => {
-    expect(accessAfter(specOf({ tls: { issuerRef } }), specOf({ tls: { secrets } })).warnings).toEqual([
-      expect.stringContaining("with etcd:tls.secrets, port 2380 no longer admits only members"),
-    ]);
+  test("the plan of a change to given Secrets says that the limit goes", () => {
+    const { notes } = accessAfter(specOf({ tls: { issuerRef } }), specOf({ tls: { secrets } }));
+    expect(notes).toContainEqual(expect.stringContaining("port 2380 admits every certificate"));
   });
 
   test("of adopted hosts stays as it was when `adopt` is removed, until the key is set", () => {

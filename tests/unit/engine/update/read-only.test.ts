@@ -143,3 +143,9 @@ test("an account that may write, but lacks a permission, is still refused in the
   world.forbidden.add("patch services");
   await expect(faults.run((ports) => preview(ports, plainSpec(), state))).rejects.toThrow("may not patch services");
 });
+
+test("a lockout that would stop the update is a warning, because this account cannot tell a repair", async () => {
+  const spec = (generation) => ownIssuerSpec(3, { issuer: { generation }, clients: [{ name: "orders" }] });
+  const { warnings } = await readerPreview(await Scenario.settled(spec(1)), spec(2));
+  expect(warnings).toEqual([expect.stringMatching(/^the update will probably stop: client\/orders would lose/)]);
+});

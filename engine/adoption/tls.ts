@@ -63,13 +63,13 @@ function plaintextOf(etcd: InstalledEtcd): "none" | "local" | "all" {
 export function* plaintext({ spec, etcd }: Candidate): Iterable<Difference> {
   const found = plaintextOf(etcd);
   const isKept = found === "local" ? spec.hosts!.plaintextOnLoopback : spec.tls?.client.alsoPlaintext;
-  if (!spec.tls || !hasTls(etcd) || found === "none" || isKept) return;
+  if (!spec.tls || found === "none" || isKept) return;
   const key = found === "local" ? "plaintextOnLoopback" : "alsoPlaintext";
   const fix = "Set it, and remove it in a later update when all clients use TLS";
   yield {
     name: "listen-client-urls",
     path: `tls.client.${key}`,
-    what: `serves ${found === "local" ? "local" : "some"} clients without TLS, and would refuse them`,
+    what: `serves ${found === "local" ? "local " : hasTls(etcd) ? "some " : ""}clients without TLS, and would refuse them`,
     keep: { ...setting(["tls", "client", key], true, plaintextOf), fix },
   };
 }

@@ -69,7 +69,14 @@ describeWithHosts("three hosts with an etcd that was set up by hand; a small sup
     for (const authority of [old, next]) authority.remove();
   });
 
-  const wanted = () => cluster.request({ tls: {} }, [next], { server });
+  // The writer has the files of both CAs.
+  const wanted = () => cluster.request({ tls: {}, acceptChanges: ["clients"] }, [next], { server });
+
+  test("is refused with a new CA, unless the config pauses or accepts the loss", async () => {
+    const plan = (tls) => cluster.plan(cluster.request({ tls }, [next], { server }));
+    await expect(plan({})).rejects.toThrow(/clients would lose access.*pauseCAChange.*add "clients"/);
+    expect(await plan({ pauseCAChange: true })).toContain("trust bundle: add CN=new-ca");
+  });
 
   test("is refused, unless the config asks for an adoption", async () => {
     await expect(careful.plan(careful.request({ tls: {} }, [next], { server }))).rejects.toThrow(

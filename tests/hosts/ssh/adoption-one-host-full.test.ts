@@ -9,13 +9,16 @@ import { overTls } from "./writer";
 jest.setTimeout(300_000);
 
 describeSideBySide("one host with an etcd that was set up by hand; a small supervisor instead of systemd", {
-  "without TLS: TLS can be added in the same update": {
+  "without TLS: TLS can be added in the same update, if the config accepts the end of plaintext": {
     address: "127.0.0.45",
     run: async (own) => {
       const { address, authority, cluster, host, server } = own;
       setUpByHand([host]);
       const before = await answering(address);
-      const request = cluster.request({ tls: {} }, [authority], { server });
+      await expect(cluster.plan(cluster.request({ tls: {} }, [authority], { server }))).rejects.toThrow(
+        "alsoPlaintext",
+      );
+      const request = cluster.request({ tls: {}, acceptChanges: ["listen-client-urls"] }, [authority], { server });
       expect(await own.adopt(request, [{ scheme: "http" }, overTls(authority, server)])).toBe(1);
       expect(await answering(address, authority, server)).toEqual(before);
     },

@@ -64,7 +64,7 @@ export class HostsCluster<Host extends ClusterHost> {
 
   request(further: Record<string, unknown>, ca?: TestAuthority[], leaves: Record<string, Leaf> = {}): HostsRequest {
     const own = Object.keys(leaves) as ("server" | "peer" | "client")[];
-    const { spec } = parseHosts(this.config(further), own.length > 0 ? own : ["server"]);
+    const { spec, access } = parseHosts(this.config(further), own.length > 0 ? own : ["server"]);
     const handed = Object.entries(leaves).map(([name, { certificate, key }]) => [name, { certificate, key }]);
     const pem = ca?.map((authority) => authority.ca).join("");
     return {
@@ -72,6 +72,7 @@ export class HostsCluster<Host extends ClusterHost> {
       owner: "org/project/stack",
       holder: `test/${Math.random()}`,
       leaves: Object.fromEntries(handed),
+      acceptChanges: access.acceptChanges,
       ...(pem && { ca: pem }),
     };
   }

@@ -17,7 +17,7 @@ describeWithMachines("a machine whose etcd was set up by hand", () => {
   const [old, next] = [new TestAuthority("old-ca"), new TestAuthority("new-ca")];
   const previous = cluster.leaf(old, "kubernetes");
   const server = cluster.leaf(next, "server");
-  const request = () => cluster.request({ tls: {} }, [next], { server });
+  const request = () => cluster.request({ tls: {}, acceptChanges: ["clients"] }, [next], { server });
 
   beforeAll(async () => {
     const folder = join(machine.folder, "written/usr/local/bin");

@@ -344,3 +344,8 @@ test("after one block, any members are refused without another, or keep their fl
   await fc.assert(property, { seed: 20_270, numRuns: 150 });
   expect(adopted).toBeGreaterThan(50);
 });
+
+test("members without TLS keep serving plaintext if the program adds TLS", () => {
+  expect(three(() => ({}), TLS).texts).toEqual([expect.stringMatching(/alsoPlaintext.*serves? clients without TLS/)]);
+  expect(three(() => ({}), { tls: { client: { ...client, alsoPlaintext: true } } }).texts).toEqual([]);
+});

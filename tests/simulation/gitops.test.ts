@@ -364,7 +364,7 @@ describe("a cluster of a released app", () => {
       applyAndEvict(story, {}, count);
       await expect(story.update({}, { writesLock: true })).rejects.toThrow("Put etcd:tls back as it was");
       await expectRepair(story, first);
-      await story.finish({});
+      await story.finish({ acceptChanges: ["client/orders"] });
     });
 
     test.each(evictions)("is repaired after the CA was changed too early, and %i pods were evicted", async (count) => {

@@ -19,9 +19,9 @@ test.each(Object.keys(CLIENT_CHANGES).filter((change) => !CLIENT_CHANGES[change]
   },
 );
 
-test("the check can fail: an application that is not declared is cut off", async () => {
+test("the check can fail: an application whose loss is accepted is cut off", async () => {
   const story = await begin();
-  await story.once(story.spec("to", { clients: [{ name: "app0" }] }));
+  await story.once(story.spec("to", { clients: [{ name: "app0" }] }, { acceptChanges: ["deployment/app0"] }));
   expect(() => story.verify()).toThrow(/app0-0 refuses the certificate of db-.*refuses the certificate of app0-0/s);
 });
 

@@ -32,7 +32,7 @@ const tls = (issuer, trusted = [], more = {}) => ({
     ...more,
   },
 });
-const clients = (count) => ({ clients: times(count, (n) => ({ name: `app-${n}` })) });
+const clients = (count) => ({ clients: times(count, (n) => ({ name: `app-${n}`, reloads: true })) });
 
 async function running(config, settings) {
   const story = await GitOpsStory.running({ replicas: 1 }, settings);

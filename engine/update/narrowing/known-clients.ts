@@ -5,6 +5,8 @@ import type { VisibleClient } from "../../applications";
 import { expected } from "../../ports";
 import { certificatesOf, chainsTo } from "../../x509";
 
+const MAX_PATHS = 4;
+
 /** The applications that have had a certificate before this update. Those of hosts are not in the spec. */
 export function earlierEntries({ previous, request: { spec, clients } }: Planning): LeafAlias[] {
   const aliases = clients ? (Object.keys(clients.before) as LeafAlias[]) : aliasesOf(previous ?? spec);
@@ -33,7 +35,10 @@ export function declarations(pods: VisibleClient[], entries: LeafAlias[]): strin
     const list = [...new Set(all.map(({ ref }) => JSON.stringify(ref)))].sort().join(", ");
     return `add \`restart: [${list}]\` to ${alias ? keyName(leafPath(alias)) : `an entry of ${keyName("tls.clients")}`}`;
   });
-  const paths = entries.map((alias) => keyName(leafPath(alias))).join(", ");
+  const paths =
+    entries.length > MAX_PATHS
+      ? `these entries of ${keyName("tls.clients")}`
+      : entries.map((alias) => keyName(leafPath(alias))).join(", ");
   return [...restarts, ...(paths ? [`give ${paths} \`restart\` or \`reloads: true\``] : [])].join(" and ");
 }
 

@@ -239,7 +239,7 @@ describe("a revocation survives", () => {
     const story = await Story.begin(CA_A);
     const thief = await story.revoke();
     story.world.clients.applications = [];
-    await story.step({}, { tls: undefined, acceptChanges: ["client/billing"] });
+    await story.step({}, { tls: undefined });
     await story.step(REMOVAL.tls);
     thief.expectShutOut();
   });

@@ -1,4 +1,4 @@
-import { admittedNames, type EtcdSpec, keyName, qualifiedClientName } from "../../../config";
+import { admittedNames, type EtcdSpec, keyName, type LeafAlias, qualifiedClientName } from "../../../config";
 import { allowedNamesOf, finalStage, stageOf } from "../../../manifests";
 import type { Planning } from "../../action";
 import type { VisibleClient } from "../../applications";
@@ -14,6 +14,8 @@ export function schemeCauses(planning: Planning, { pods }: Observation): Cause[]
     previous,
     request: { spec },
   } = planning;
+  const isRestarted = (alias: LeafAlias): boolean =>
+    (previous?.tls?.applications ?? []).some((each) => each.alias === alias && each.restart?.length);
   const wanted = finalStage(spec).client;
   if (wanted === "bridge" || pods.every(({ annotations }) => (stageOf(annotations)?.client ?? wanted) === wanted))
     return [];
@@ -26,8 +28,10 @@ export function schemeCauses(planning: Planning, { pods }: Observation): Cause[]
         fix: `keep ${keyName("tls")}, with \`${keyName("tls.client.alsoPlaintext")}: true\`, until they have moved to http:// and mount no certificate${spec.auth?.enabled ? ". They then need a password: see docs/tls.md#remove-tls" : ""}`,
         hits: usesTls,
         proves: async (client) => client.needsOurFiles || (await client.endpoints()).some((each) => each.usesTls),
-        // Only now do they have a way to connect without TLS.
-        entries: previous?.tls && !previous.tls.client.alsoPlaintext ? earlierEntries(planning) : [],
+        // Without `alsoPlaintext`, none can have moved. The pods show which workloads of `restart` are left.
+        entries: previous?.tls?.client.alsoPlaintext
+          ? []
+          : earlierEntries(planning).filter((alias) => !isRestarted(alias)),
       },
     ];
   return [

@@ -2,6 +2,7 @@ import "../../../simulation/world/quick";
 import type { EtcdSpec } from "../../../../config";
 import type { KubeObject } from "../../../../manifests";
 import { plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
+import { offeredEntries } from "../../../simulation/world/client-promise";
 import { preview } from "../../../simulation/world/program";
 
 const args = (...all: string[]): object => ({ containers: [{ args: all }] });
@@ -76,8 +77,8 @@ async function cutOff(from: EtcdSpec, to: EtcdSpec, pods: object): Promise<strin
   const spec = { clusterIP: "10.96.0.7", clusterIPs: ["10.96.0.7", "fd00::7"] };
   world.surroundings.set("Service/db", object("Service", "db", { spec }));
   world.otherPods.push(...Object.entries(pods).map(([name, spec]) => object("Pod", name, { spec })));
-  const { cost } = await faults.run((ports) => preview(ports, to, state));
-  return cost?.cutsOff.workloads.map((ref) => ref.slice("pod/".length));
+  const refusal = await faults.run((ports) => preview(ports, to, state)).then(() => "", String);
+  return offeredEntries(refusal).map((ref) => ref.slice("pod/".length));
 }
 
 const both = tlsSpec(3, { tls: { issuerRef: { name: "ca-a", kind: "Issuer" }, client: { alsoPlaintext: true } } });

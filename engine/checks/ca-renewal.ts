@@ -69,11 +69,11 @@ export async function readCaFuture(
 /** `issuer`: such as `Issuer data/internal-ca`. */
 export function rekeyingProblem(issuer: string, { at, namespace, name, isAssumed }: Rekeying): RuleAndFix {
   const patch = JSON.stringify({ spec: { privateKey: { rotationPolicy: "Never" } } });
-  const command = `kubectl -n ${namespace} patch certificate ${name} --type=merge -p '${patch}'`;
+  const command = `\`kubectl -n ${namespace} patch certificate ${name} --type=merge -p '${patch}'\``;
   return {
     rule: `cert-manager gives the CA behind ${issuer} a new key on ${moment(at)}. Members and clients do not trust that key, so they lose access when their certificates are renewed with it`,
     fix: [
-      `Set privateKey.rotationPolicy: Never in Certificate ${namespace}/${name}, for example with \`${command}\``,
+      `Set privateKey.rotationPolicy: Never in Certificate ${namespace}/${name}, for example with ${command}`,
       ...(isAssumed ? ["This account must be allowed to get that Certificate, or the default is assumed"] : []),
     ].join(". "),
   };

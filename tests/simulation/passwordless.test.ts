@@ -10,7 +10,12 @@ const user = (name, hasPassword) => ({
   ...(hasPassword && { secretName: `etcd-${name}` }),
   permissions: [{ prefix: "/orders/" }],
 });
-const config = (tls, users, enabled = true) => ({ tls, auth: { secretName: "etcd-root", enabled, users } });
+const config = (tls, users, enabled = true) => ({
+  tls,
+  auth: { secretName: "etcd-root", enabled, users },
+  // These tests remove TLS in one update.
+  ...(!tls && { acceptChanges: ["client/orders"] }),
+});
 const spec = (...args) => tlsSpec(1, config(...args));
 const REFUSED = /auth\.users\[orders\].*could not sign in.*replace it with a user that has another name/s;
 

@@ -10,6 +10,7 @@ const issued = (tls = {}, more = {}) =>
 const own = (tls = {}) => ownCaSpec(3, { clients: [ORDERS], ...tls });
 const generation = (number, tls = {}) =>
   ownIssuerSpec(3, { issuer: { generation: number }, clients: [ORDERS], ...tls });
+const accepting = (spec) => ({ ...spec, acceptChanges: ["client/orders"] });
 const TWO = { clients: [ORDERS, { name: "billing" }] };
 const RESTARTED = { clients: [{ ...ORDERS, restart: ["deployment/orders"] }] };
 
@@ -49,8 +50,8 @@ test.each([
     issued({ clients: [ORDERS, { name: "job", duration: "720h", restart: ["deployment/job"] }] }),
   ],
   ["a rotation with tls.ca", own(), own({ rotate: "1" })],
-  ["another issuer", issued(), issued({ issuerRef: { name: "ca-b" } })],
-  ["a new generation", generation(1), generation(2)],
+  ["another issuer", issued(), accepting(issued({ issuerRef: { name: "ca-b" } }))],
+  ["a new generation", generation(1), accepting(generation(2))],
 ])("the preview of %s knows every output that stays, and is wrong about none", async (_, from, to) => {
   const { before, predicted, after } = await change(from, to);
   for (const [name, value] of Object.entries(after)) {
@@ -61,9 +62,14 @@ test.each([
   }
 });
 
-test("copied files get a warning only if the CA changes without a pause", async () => {
-  const copies = async (to) =>
-    (await change(generation(1), to)).warnings.filter((line) => line.startsWith("copies of"));
-  expect(await copies(generation(2))).toEqual([expect.stringContaining("tls.pauseCAChange")]);
-  expect(await copies(generation(2, { pauseCAChange: true }))).toEqual([]);
+test.each([
+  ["without a key", {}],
+  ["with `reloads`", { clients: [{ ...ORDERS, reloads: true }] }],
+])("copied files of an entry %s stop a CA rotation, unless it pauses or accepts the loss", async (_, tls) => {
+  const from = generation(1, tls);
+  await expect(change(from, generation(2, tls))).rejects.toThrow(/client\/orders would lose access.*pauseCAChange/);
+  for (const to of [generation(2, { ...tls, pauseCAChange: true }), accepting(generation(2, tls))]) {
+    const { before, after } = await change(from, to);
+    expect(after.files).not.toBe(before.files);
+  }
 });

@@ -63,7 +63,10 @@ async function restart(pods: Pod[], next: (now: number) => Omit<Pod, "uid">, mor
     files: { stamp: { certificates: "new", cas: "new", expires: "later" }, leaves: [], cas: [] },
     isVital: true,
   } as unknown as Restart;
-  const error = await restartApplication(cluster, due, { finalCas: "", changesCa: true, drops: true }).catch(String);
+  const error = await restartApplication(cluster, due, { finalCas: "", changesCa: true, drops: true }).then(
+    () => undefined,
+    String,
+  );
   return { evictions, error };
 }
 

@@ -53,7 +53,7 @@ export const CLUSTERS = [
   { auth: { secretName: "root", jwt: { secretName: "jwt", key: "a.pem", signMethod: "ES256", ttl: "10m" } } },
   { migrate: { statefulSet: "old", removeOld: true } },
   { rollout: { ...timeouts, replace: "etcd-1", skipChecks: ["nodes"] } },
-  { rollout: { recover: "etcd-1" } },
+  { rollout: { recover: "etcd-1" }, acceptChanges: ["deployment/shop"] },
 ];
 
 const hostKey = `SHA256:${"A".repeat(43)}`;

@@ -9,7 +9,7 @@ export function ownIssuerChanges(replicas) {
   const billing = { name: "billing" };
   return {
     "own-issuer: add": [plainSpec(replicas), own],
-    "own-issuer: remove": [own, plainSpec(replicas)],
+    "own-issuer: remove": [own, plainSpec(replicas, { acceptChanges: ["client/orders"] })],
     "own-issuer: next generation": [own, ownIssuerSpec(replicas, { issuer: { generation: 2 } })],
     "own-issuer: rotate": [own, ownIssuerSpec(replicas, { rotate: "1" })],
     "own-issuer: another application": [own, ownIssuerSpec(replicas, { clients: [{ name: "orders" }, billing] })],
@@ -19,7 +19,7 @@ export function ownIssuerChanges(replicas) {
     "issuer to own-issuer": [tlsSpec(replicas), own],
     "own-issuer to issuer": [own, tlsSpec(replicas)],
     "own-ca to own-issuer": [ownCaSpec(replicas, { clients: [{ name: "orders" }] }), own],
-    "own-issuer to own-ca": [own, ownCaSpec(replicas, { clients: [{ name: "orders" }] })],
+    "own-issuer to own-ca": [own, ownCaSpec(replicas, { clients: [{ name: "orders", reloads: true }] })],
     "secrets to own-issuer": [givenSpec(replicas), own],
     "own-issuer to secrets": [own, givenSpec(replicas)],
   };

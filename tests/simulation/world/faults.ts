@@ -170,6 +170,7 @@ export class Faults {
       step: ({ step }) => note(recordedText(step)),
       begin: () => {},
       progress: () => {},
+      inform: () => {},
       warn: () => {},
       warnWithCode: () => {},
     };

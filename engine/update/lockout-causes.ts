@@ -47,7 +47,7 @@ export async function findCauses(planning: Planning, trust: ComingTrust, handed:
     pauses ? [] : caCauses(planning, trust),
     servesTls ? readServerChange(observation, old, spec, handed) : undefined,
     givenUserCauses(observation, spec, handed),
-    secretCauses(planning, earlierSpecs(planning), { pauses, changesCa }),
+    secretCauses(planning, earlierSpecs(planning), { pauses, changesCa, trust }),
   ]);
   const cas = `${bundle?.pem ?? ""}\n${trust?.pem ?? ""}`;
   const causes = [

@@ -45,6 +45,7 @@ test.each([
   ["etcd begins to require a user", { from: "issuer a", to: "issuer a", users: "new", replicas: 3 }, exporter],
   ["members begin to check names", { from: "issuer a", to: "issuer a", names: "new", replicas: 3 }, shared],
   ["three members have users and names", { ...newCa, replicas: 3, users: "always", names: "always", remedy: 0 }, own],
+  ["an accepted loss does not stop the scheduled job during a pause", { ...newCa, pauses: true }, server],
   ["a pause alone is no remedy for a reader of the members' Secret", { ...newCa, remedy: 0 }, server],
 ])("%s", (_, schedule, application) => live({ ...schedule, applications: [application] }));
 

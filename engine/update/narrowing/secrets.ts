@@ -3,19 +3,22 @@ import type { Planning } from "../../action";
 import { type EarlierSecret, earlierSecrets } from "../../certificates";
 import { isOnKubernetes } from "../../cluster";
 import { changesSource } from "../../tls";
+import { chainsTo, type Trust } from "../../x509";
 import { type Cause, cannotPause } from "./cause";
 
 interface Coming {
   /** Whether members keep their server certificate after the update. */
   pauses: boolean;
   changesCa: boolean;
+  /** The final trust bundle, if the preview knows it. */
+  trust: Trust | undefined;
 }
 
 /** Lockouts from Secrets that the update deletes, or that lack a CA. `specs` are those that pods may still follow. */
 export async function secretCauses(
   planning: Planning,
   specs: EtcdSpec[],
-  { pauses, changesCa }: Coming,
+  { pauses, changesCa, trust }: Coming,
 ): Promise<Cause[]> {
   const { cluster } = planning;
   const { spec, hidesSecrets } = planning.request;
@@ -31,8 +34,17 @@ export async function secretCauses(
   );
   return [
     ...deleted.map((each) => deletedSecret(each, spec)),
-    ...(changesCa ? [membersSecretCause(spec, [...current, ...declared, ...left])] : []),
+    ...(changesCa && !(await hasNewCa(planning, trust))
+      ? [membersSecretCause(spec, [...current, ...declared, ...left])]
+      : []),
   ];
+}
+
+/** Whether the server's Secret has its new certificate already, as during a pause. */
+async function hasNewCa({ cluster, request: { spec } }: Planning, trust: Trust | undefined): Promise<boolean> {
+  if (!trust?.pem || trust.coming || !isOnKubernetes(cluster)) return false;
+  const material = await cluster.secret(certificateOf(spec.tls, "server")!.secretName);
+  return material !== undefined && chainsTo(material.certificate, trust.server || trust.pem);
 }
 
 function deletedSecret({ alias, secretName, moves }: EarlierSecret, spec: EtcdSpec): Cause {

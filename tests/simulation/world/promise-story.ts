@@ -126,7 +126,9 @@ export class PromiseStory extends Scenario {
     this.disturb([]);
     this.world.timeline.advance(120_000);
     // Once the members have reached the spec, the loss stays accepted, although etcd's users may change only later.
-    const isAccepted = (each: Application): boolean => names(this.state.spec, each);
+    // Nor can anything take back the revocation of an entry that supplied certificates leave no room for.
+    const isRevoked = (each: Application): boolean => spec.tls?.secrets && this.drawnOf(each).uses === "own";
+    const isAccepted = (each: Application): boolean => names(isRevoked(each) ? spec : this.state.spec, each);
     this.promised = all.filter((each) => !isAccepted(each) && troubleOf(this.world, each, spec).length === 0);
     this.log.push(`killed; still working: ${this.promised.map(({ name }) => name)}`);
     return ending instanceof EngineKilled;

@@ -34,9 +34,7 @@ export async function secretCauses(
   );
   return [
     ...deleted.map((each) => deletedSecret(each, spec)),
-    ...(changesCa && !(await hasNewCa(planning, trust))
-      ? [membersSecretCause(spec, [...current, ...declared, ...left])]
-      : []),
+    ...(changesCa ? [membersSecretCause(planning, trust, [...current, ...declared, ...left])] : []),
   ];
 }
 
@@ -66,15 +64,21 @@ function deletedSecret({ alias, secretName, moves }: EarlierSecret, spec: EtcdSp
 }
 
 /** For a change of the CA. The members' Secrets never have both CAs, so neither a pause nor a restart helps. */
-function membersSecretCause(spec: EtcdSpec, known: Omit<EarlierSecret, "moves">[]): Cause {
+function membersSecretCause(
+  planning: Planning,
+  trust: Trust | undefined,
+  known: Omit<EarlierSecret, "moves">[],
+): Cause {
+  const { spec } = planning.request;
   return {
     kind: "secret/members",
     change: "the members' Secrets get the new CA before members serve its certificate",
     victims: "pods that read their CA from a Secret of the members",
     fix: `let them read their CAs from ConfigMap ${trustBundleName(spec)} first, in an update without this change`,
-    hits({ readsBundle, secrets }) {
+    async hits({ readsBundle, secrets }) {
       const read = known.filter(({ secretName }) => secrets.includes(secretName));
-      return !readsBundle && read.length > 0 && read.every(({ alias }) => alias === "server" || alias === "peer");
+      const isOfMembers = read.length > 0 && read.every(({ alias }) => alias === "server" || alias === "peer");
+      return !readsBundle && isOfMembers && !(await hasNewCa(planning, trust));
     },
     isUncertain: true,
     isOnlyForPods: true,

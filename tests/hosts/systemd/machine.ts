@@ -155,7 +155,7 @@ export class Machine {
   /** Runs a command as root on the machine and returns its output. */
   inside(command: string): string {
     const enter = ["--all", "--target", this.#systemd(), "sh", "-c", command];
-    return execFileSync("nsenter", enter, { encoding: "utf8", stdio: ["ignore", "pipe", "pipe"] });
+    return execFileSync("nsenter", enter, { encoding: "utf8", maxBuffer: 2 ** 26, stdio: ["ignore", "pipe", "pipe"] });
   }
 
   /** Waits until a service has ended with an error, and systemd waits before it starts it again. */

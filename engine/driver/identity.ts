@@ -19,7 +19,7 @@ import { deleteUnusedBackupClaim, deployedBackupSize } from "../data";
 import { clearLeftPlace, keptQuota } from "../operations/create";
 import type { KubePorts, LiveWorkload } from "../ports";
 import { deployedVersion } from "../restarts";
-import { checkAtStart } from "../update";
+import { checkAtStart, type Reach } from "../update";
 import type { DriverPorts } from "./access";
 import { assertUnmoved, type Corrections, findCorrections, type Place, seededLine, workloadName } from "./corrections";
 
@@ -51,7 +51,7 @@ export interface Facts extends Corrections {
   defaultQuota?: string | undefined;
   /** The default for `backup.volume.size`: the stored one, that of an existing PVC, or the one for a new volume. */
   backupSize?: string | undefined;
-  reach?: Pick<EtcdSpec, "service" | "networkPolicy"> | undefined;
+  reach?: Reach | undefined;
 }
 
 interface Claim extends Pick<Facts, "defaultVersion" | "backupSize"> {

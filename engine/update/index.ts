@@ -1,4 +1,4 @@
-export { noticesOf, textsOf } from "./checks/moments";
+export { noticesOf, type Reach, textsOf } from "./checks/moments";
 export { checkAtStart, runChecks } from "./checks/run";
 export { extendTrust, previewTrust, type TrustOutcome, type TrustPreview, type TrustRequest } from "./extend-trust";
 export { withoutMember } from "./failed-creation";

@@ -3,7 +3,7 @@ import { allowedNamesOf, finalStage, stageOf } from "../../../manifests";
 import type { Planning } from "../../action";
 import type { VisibleClient } from "../../applications";
 import type { Observation } from "../../cluster";
-import { coversName, namesAndKeyOf } from "../../x509";
+import { isValidFor } from "../../x509";
 import { type Cause, keepsOldFiles, lacksOurCertificate, usesPlaintext, usesTls } from "./cause";
 import { certificatesOfPod, earlierEntries } from "./known-clients";
 
@@ -91,8 +91,10 @@ export function nameCauses({ pods }: Observation, spec: EtcdSpec, cas: string): 
   const keepsOurName = (client: VisibleClient): boolean =>
     gone.includes(qualifiedClientName(spec)) && keepsOldFiles(client);
   const hasOtherNames = async (client: VisibleClient): Promise<boolean> => {
-    const own = (await certificatesOfPod(client, cas)).map(({ leaf }) => namesAndKeyOf(leaf).names);
-    return own.length > 0 && !admittedNames(spec, wanted).some((name) => own.some((names) => coversName(names, name)));
+    const own = await certificatesOfPod(client, cas);
+    return (
+      own.length > 0 && !admittedNames(spec, wanted).some((name) => own.some(({ leaf }) => isValidFor(leaf, name)))
+    );
   };
   const fix = `add the names of their certificates to \`${keyName("tls.client.allowedNames")}\``;
   return [

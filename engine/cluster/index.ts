@@ -78,5 +78,15 @@ export {
   writeBundle,
 } from "./trust-bundle";
 export { readTrustedCas } from "./trusted-cas";
-export { DeadlineError, early, FatalError, failedStep, lastingProblem, overdue, type Work, waitFor } from "./wait";
+export {
+  DeadlineError,
+  early,
+  FatalError,
+  failedStep,
+  lastingProblem,
+  overdue,
+  URGENT,
+  type Work,
+  waitFor,
+} from "./wait";
 export { dataSize, timeFor, watchingMemberProgress } from "./work";

@@ -9,6 +9,9 @@ import { FatalError, failedStep, waitFor } from "./wait";
 const DURATION_SECONDS = 15;
 const RENEW_AFTER_MS = 5000;
 
+/** Reads renew the Lease this much earlier, so that a change seldom has to wait for a renewal. */
+const AHEAD_MS = 1000;
+
 type Target = Pick<EtcdSpec, "name" | "namespace" | "rollout">;
 
 interface LeaseObject extends KubeObject {
@@ -84,7 +87,8 @@ class Lease {
    * Runs before every change, to check that this update still holds the Lease. Concurrent calls share one renewal,
    * because concurrent renewals would conflict.
    */
-  hold(): Promise<void> {
+  async hold(aheadMs = 0): Promise<void> {
+    if (!this.isDue(RENEW_AFTER_MS - aheadMs)) return;
     this.holding ??= this.renew().finally(() => {
       this.holding = undefined;
     });
@@ -92,7 +96,6 @@ class Lease {
   }
 
   private async renew(): Promise<void> {
-    if (!this.isDue()) return;
     const again = async (error: Error): Promise<void> => {
       expected(error, ...ANY_FAILURE);
       await this.write(await this.readOwn());
@@ -121,10 +124,10 @@ class Lease {
   /**
    * Both clocks are checked: the wall clock can be set back, and the monotonic clock can stop while the machine sleeps.
    */
-  private isDue(): boolean {
+  private isDue(afterMs: number): boolean {
     const { clock } = this.ports;
     const elapsed = clock.monotonic() - this.renewed.at;
-    return elapsed >= RENEW_AFTER_MS || Math.abs(clock.machine() - this.renewed.wall) >= RENEW_AFTER_MS;
+    return elapsed >= afterMs || Math.abs(clock.machine() - this.renewed.wall) >= afterMs;
   }
 
   /** Failures are ignored: they delay the next update by a few seconds, but must not fail this one. */
@@ -182,7 +185,7 @@ function guarded<T extends object>(port: T, reads: readonly PropertyKey[], lease
   return intercepted(port, (name, call) => {
     if (reads.includes(name)) return call;
     return async (...args: unknown[]) => {
-      if (POLLED_READS.includes(name)) return (await Promise.all([lease.hold(), call(...args)]))[1];
+      if (POLLED_READS.includes(name)) return (await Promise.all([lease.hold(AHEAD_MS), call(...args)]))[1];
       const asked = clock.monotonic();
       await lease.hold();
       if (STOPS.includes(name) && clock.monotonic() - asked >= RENEW_AFTER_MS)

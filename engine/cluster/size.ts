@@ -35,6 +35,7 @@ export async function readSize(
   spec: EtcdSpec,
   workload: LiveWorkload,
   members: Member[] | undefined,
+  seen?: { bootstrap: Partial<Bootstrap> | undefined },
 ): Promise<Size> {
   const { replicas: pods } = workload;
   const port = platformPorts(ports).members;
@@ -51,7 +52,7 @@ export async function readSize(
   const isNewest = ({ isLearner, ordinal }: { isLearner: boolean; ordinal: number }) =>
     isLearner && ordinal > lastVoter && ordinal !== replaced;
   // Leave a learner alone if somebody added it in place of an existing member.
-  const bootstrap = known.some(isNewest) ? await port.bootstrap(spec) : undefined;
+  const bootstrap = seen ? seen.bootstrap : known.some(isNewest) ? await port.bootstrap(spec) : undefined;
   const isJoining = (member: (typeof known)[number]) =>
     isNewest(member) && !settlesMember(spec, bootstrap, member.ordinal);
   const joining = known.find(isJoining);

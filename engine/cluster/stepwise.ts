@@ -7,7 +7,8 @@ import { watchingMemberProgress } from "./work";
 
 /** A membership change that is applied one step at a time. `Seen`: an observation of the members. */
 export interface StepwiseChange<Seen, Step> {
-  look(): Promise<Seen>;
+  /** `last`: the previous observation, which shows whom to ask before the pods are known. */
+  look(last?: Seen): Promise<Seen>;
   /** The next step; undefined if none is left. */
   next(seen: Seen): Step | undefined;
   planStep(step: Step): PlanStep;
@@ -24,38 +25,41 @@ export async function carryOutSteps<Seen, Step>(
   journal: Journal,
   change: StepwiseChange<Seen, Step>,
 ): Promise<void> {
-  for (;;) {
-    const seen = await cluster.retry("the members to answer", () => change.look());
-    const step = change.next(seen);
-    if (!step) return;
-    await perform(cluster, journal, change, step);
-  }
+  let seen = await cluster.retry("the members to answer", () => change.look());
+  for (let step = change.next(seen); step; step = change.next(seen))
+    seen = await perform(cluster, journal, change, step, seen);
 }
 
-/** Retries a step until the cluster shows its result, because etcd's response can be lost or a proposal dropped. */
+/**
+ * Retries a step until the cluster shows its result, because etcd's response can be lost or a proposal dropped. The
+ * observation that ends one step begins the next.
+ */
 async function perform<Seen, Step>(
   cluster: Cluster,
   journal: Journal,
   change: StepwiseChange<Seen, Step>,
   step: Step,
-): Promise<void> {
+  first: Seen,
+): Promise<Seen> {
   const planned = change.planStep(step);
   journal.begin(planned);
-  const look = async (): Promise<{ done: boolean } | string> => {
-    const seen = await change.look();
+  let [seen, isFresh] = [first, true];
+  const attempt = async (): Promise<{ done: boolean } | string> => {
+    if (!isFresh) seen = await change.look(seen);
+    isFresh = false;
     const shown = change.shows(seen, step);
-    if (typeof shown === "string") return shown;
-    if (shown) return { done: true };
+    if (shown !== false) return shown === true ? { done: true } : shown;
     const next = change.next(seen);
     // The leader has changed, or somebody else has changed the membership.
     if (!next || !isDeepStrictEqual(change.planStep(next), planned)) return { done: false };
-    return (await change.act(seen, step)) ?? "etcd has accepted the change, but does not show it yet";
+    const awaited = await change.act(seen, step);
+    if (awaited !== undefined) return awaited;
+    seen = await change.look(seen);
+    const result = change.shows(seen, step);
+    return result === true ? { done: true } : result || "etcd has accepted the change, but does not show it yet";
   };
-  const isDone = await cluster.wait(
-    "ETCD_MEMBERSHIP_BLOCKED",
-    `this step: ${displayText(planned)}`,
-    look,
-    watchingMemberProgress(cluster),
-  );
-  if (isDone) journal.note(planned, change.conditionOf(step));
+  const what = `this step: ${displayText(planned)}`;
+  if (await cluster.wait("ETCD_MEMBERSHIP_BLOCKED", what, attempt, watchingMemberProgress(cluster)))
+    journal.note(planned, change.conditionOf(step));
+  return seen;
 }

@@ -9,6 +9,9 @@ export class DeadlineError extends CodedError {
 
 const SHORTEST_PAUSE_MS = 40;
 
+/** For the waits during which clients have no service. */
+export const URGENT = { intervalMs: 100 };
+
 /** Most waits finish before they first check for work in progress. */
 const WORK_INTERVAL_MS = 10_000;
 
@@ -26,7 +29,7 @@ export interface Work {
 export interface WaitOptions {
   clock: Pick<Clock, "monotonic" | "paused" | "sleep">;
   deadlineMs: number;
-  /** Pause between two calls of `look`, in milliseconds. */
+  /** The time from the start of one call of `look` to the next, in milliseconds, so that distance adds no delay. */
   intervalMs?: number | (() => number);
   /** Replaces the pause if it can tell when to look again. Resolves to false if it cannot. */
   nextChange?: (() => Promise<boolean>) | undefined;
@@ -63,6 +66,7 @@ export async function waitFor<T>(options: WaitOptions, look: Poll<T>): Promise<T
   let shown: string | undefined;
   for (;;) {
     let cause: Error | undefined;
+    const lookedAt = clock.monotonic();
     const outcome = await look().catch((error: Error) => {
       if (options.only) expected(error, options.only);
       if (isFailure(error, ...ANY_FAILURE) && error.rejection?.rule === "too-large")
@@ -97,7 +101,10 @@ export async function waitFor<T>(options: WaitOptions, look: Poll<T>): Promise<T
       explainAt = now() + EXPLAIN.everyMs;
     }
     const share = Math.max(SHORTEST_PAUSE_MS, Math.round((now() - start) / 8));
-    const pauseMs = typeof intervalMs === "number" ? intervalMs : intervalMs();
+    const interval = typeof intervalMs === "number" ? intervalMs : intervalMs();
+    // A failing server gets the whole interval to recover.
+    const spentMs = cause ? 0 : clock.monotonic() - lookedAt;
+    const pauseMs = Math.max(Math.min(interval, SHORTEST_PAUSE_MS), interval - spentMs);
     if (!(await options.nextChange?.())) await clock.sleep(soon ? Math.min(pauseMs, share) : pauseMs);
   }
 }

@@ -122,21 +122,30 @@ export async function keepClosed(cluster: Cluster): Promise<void> {
     await write(cluster, closedBootstrap(cluster.spec));
 }
 
+/** The settings, from a caller that has just read them. */
+export interface SeenBootstrap {
+  bootstrap: Partial<Bootstrap> | undefined;
+}
+
 /**
  * Lets one new member join, but no other member without data. `members`: the member list, including the new member.
  * Returns whether the settings changed.
  */
-export async function admitMember(cluster: KubeCluster, ordinal: number, members: Member[]): Promise<boolean> {
+export async function admitMember(
+  cluster: KubeCluster,
+  ordinal: number,
+  { members, bootstrap }: SeenBootstrap & { members: Member[] },
+): Promise<boolean> {
   const wanted = joiningBootstrap(cluster.spec, ordinal, members);
-  if (same(await read(cluster), wanted)) return false;
+  if (same(bootstrap, wanted)) return false;
   await write(cluster, wanted);
   return true;
 }
 
 /** Forbids members without data to start or join. Called once every member has been seen running. */
-export async function closeBootstrap(cluster: KubeCluster): Promise<void> {
+export async function closeBootstrap(cluster: KubeCluster, seen?: SeenBootstrap): Promise<void> {
   const closed = closedBootstrap(cluster.spec);
-  if (!same(await read(cluster), closed)) await write(cluster, closed);
+  if (!same(seen ? seen.bootstrap : await read(cluster), closed)) await write(cluster, closed);
 }
 
 /** Lines that say why a running cluster is not protected from members without data; empty if it is. */

@@ -26,12 +26,14 @@ export async function readSupply(
   workload: LiveWorkload,
   storage: EtcdSpec["storage"],
 ): Promise<Supply> {
-  const claims = await memberClaims(cluster);
-  const className = storage.className ?? (await defaultClass(cluster, workload)) ?? classOf(claims[0] ?? {});
+  const [claims, named, mayGet] = await Promise.all([
+    memberClaims(cluster),
+    storage.className ?? defaultClass(cluster, workload),
+    may(cluster, GET_CLASS),
+  ]);
+  const className = named ?? classOf(claims[0] ?? {});
   if (className === "") return { className, isStatic: true };
-  const found =
-    (await may(cluster, GET_CLASS)) &&
-    (await cluster.ports.kube.get("storage.k8s.io/v1", "StorageClass", undefined, className));
+  const found = mayGet && (await cluster.ports.kube.get("storage.k8s.io/v1", "StorageClass", undefined, className));
   if (found)
     return {
       className,
@@ -71,8 +73,8 @@ export async function hasSpareVolume(
 /** Notes if new volumes would get a default StorageClass that differs from the members' current one. */
 export async function defaultClassNotes({ cluster, workload }: KubeObservation, spec: EtcdSpec): Promise<string[]> {
   if (!workload || nextStorage(workload, spec).className !== undefined) return [];
-  const next = await defaultClass(cluster, workload);
-  const current = (await memberClaims(cluster)).map(classOf).find((className) => className !== next);
+  const [next, claims] = await Promise.all([defaultClass(cluster, workload), memberClaims(cluster)]);
+  const current = claims.map(classOf).find((className) => className !== next);
   if (next === undefined || current === undefined) return [];
   return [
     `new volumes get the default StorageClass "${next}", while members have "${current}": to keep that class, set it in ${keyName("storage.class")}`,

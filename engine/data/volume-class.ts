@@ -76,8 +76,7 @@ export interface ReplacedVolume {
   isInUse?: boolean;
 }
 
-export async function volumeState(cluster: KubeCluster, ordinal: number, volume: ReplacedVolume): Promise<VolumeState> {
-  const claim = await readClaim(cluster, ordinal);
+export function volumeState(claim: (KubeObject & Pvc) | undefined, volume: ReplacedVolume): VolumeState {
   if (!claim) return volume.storage ? "missing" : "new";
   if (!isOld(claim, volume) || (volume.isInUse && !claim.metadata.deletionTimestamp)) return "new";
   return volume.storage && isUnused(claim) ? "missing" : "old";

@@ -68,10 +68,9 @@ export async function usedVolumes(cluster: KubeCluster, from: number, pods: numb
  * the marks differ or are missing, returns the uid of the current workload, which has been verified.
  */
 async function markedUid(cluster: KubeCluster): Promise<string | undefined> {
-  const claims = await readMarks(cluster);
+  const [claims, workload] = await Promise.all([readMarks(cluster), cluster.workload()]);
   const known = new Set(claims.flatMap((claim) => (claim.ordinal < cluster.spec.replicas && claim.cluster) || []));
-  if (known.size === 1) return [...known][0];
-  return (await cluster.workload())?.uid;
+  return known.size === 1 ? [...known][0] : workload?.uid;
 }
 
 /** Whether a cluster has run on these volumes. Its members must not form a new cluster if they lose their volumes. */

@@ -1,6 +1,6 @@
 import { memberName, peerUrl } from "../../config";
 import { PLAIN, peerScheme, stageOf } from "../../manifests";
-import { CALL_DEADLINE_MS, type Cluster, type KubeCluster } from "../cluster";
+import { CALL_DEADLINE_MS, type Cluster, early, type KubeCluster } from "../cluster";
 import { admitMember, withAdvice } from "../data";
 import { expected, type LivePod } from "../ports";
 import type { MemberChange } from "./differences";
@@ -21,16 +21,15 @@ export async function addLearner(
 ): Promise<string | undefined> {
   const { cluster } = health;
   const { etcd } = cluster.ports;
+  const own = others(found, ordinal).filter(({ ready }) => ready);
+  const versions =
+    own.length > 0 ? early(cluster.askAny(own, (address) => etcd.versions(address, CALL_DEADLINE_MS))) : undefined;
   const problem = await dataProblem(health, change);
   if (problem) return problem;
   health.forget();
   // While a downgrade is enabled, etcd lets no new member join. The update enables it again if it is still needed.
-  const own = others(found, ordinal).filter(({ ready }) => ready);
-  if (own.length > 0)
-    await cluster.askAny(own, async (address) => {
-      const { downgradeTo } = await etcd.versions(address, CALL_DEADLINE_MS);
-      if (downgradeTo !== undefined) await etcd.setDowngrade(address, undefined, CALL_DEADLINE_MS);
-    });
+  if ((await versions)?.downgradeTo !== undefined)
+    await cluster.askAny(own, (address) => etcd.setDowngrade(address, undefined, CALL_DEADLINE_MS));
   const url = peerUrl(cluster.spec, ordinal, peerScheme(stageOf(found.workload.templateAnnotations) ?? PLAIN));
   await cluster.askAny(own, (address) => etcd.addLearner(address, url, CALL_DEADLINE_MS));
   forgetComparisons(cluster);
@@ -38,13 +37,9 @@ export async function addLearner(
 }
 
 /** Allows a new member's process to join the cluster. Returns why it has not joined yet. */
-export async function letJoin(
-  cluster: KubeCluster,
-  ordinal: number,
-  { pods, members }: Pick<Members, "pods" | "members">,
-): Promise<string> {
-  const isAdmitted = await admitMember(cluster, ordinal, members);
-  const pod = pods.find((each) => each.ordinal === ordinal);
+export async function letJoin(cluster: KubeCluster, ordinal: number, found: Members): Promise<string> {
+  const isAdmitted = await admitMember(cluster, ordinal, found);
+  const pod = found.pods.find((each) => each.ordinal === ordinal);
   // Restart an existing pod: it has failed to join, and Kubernetes would back off for minutes before retrying.
   return (pod && isAdmitted && (await tryStop(cluster, { reason: "learner", pod }))) || notJoined(pod);
 }
@@ -64,8 +59,8 @@ export async function promote(
   change: MemberChange = {},
 ): Promise<string | undefined> {
   const { cluster } = health;
-  const problem =
-    (await health.problem()) ?? (await lagOf(cluster, ordinal, found)) ?? (await dataProblem(health, change));
+  const lag = early(lagOf(cluster, ordinal, found));
+  const problem = (await health.problem()) ?? (await lag) ?? (await dataProblem(health, change));
   if (problem) return problem;
   health.forget();
   const { id } = memberAt(cluster, ordinal, found.members)!;

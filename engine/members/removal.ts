@@ -1,4 +1,4 @@
-import { CALL_DEADLINE_MS, type Cluster, lastingProblem } from "../cluster";
+import { CALL_DEADLINE_MS, type Cluster, early, lastingProblem } from "../cluster";
 import { type LivePod, type Member, tolerate } from "../ports";
 import type { HealthCheck } from "./health-check";
 import { checkSameData } from "./same-data";
@@ -35,7 +35,9 @@ export async function removeMember(health: HealthCheck, member: Leaving, pods: L
 async function prepare(health: HealthCheck, member: Leaving): Promise<string | undefined> {
   const { id, name, pod, isBehindService, source, next = [] } = member;
   const leads = `${name} has just become the leader`;
-  const isServing = pod?.ready && !pod.terminating && (await answers(health.cluster, pod));
+  const mayServe = pod?.ready && !pod.terminating;
+  const [answered] = mayServe ? await Promise.all([answers(health.cluster, pod), health.ask()]) : [];
+  const isServing = mayServe && answered;
   const isStopping = pod?.stopping && isBehindService;
   if (isServing) {
     const groups = await checkSameData(health, { member: name, source, unqueried: [member, ...next] });
@@ -84,8 +86,8 @@ async function untilStopped(health: HealthCheck, pod: LivePod): Promise<void> {
  * port last. The pod's status shows this only when its replacement is about to start, and never if the node has failed.
  */
 async function mayHaveClients(cluster: Cluster, pod: LivePod): Promise<boolean> {
-  if (await answers(cluster, pod)) return true;
-  return (await cluster.roundTrips(pod).catch(tolerate("no-answer"))) !== undefined;
+  const metrics = early(cluster.roundTrips(pod).catch(tolerate("no-answer")));
+  return (await answers(cluster, pod)) || (await metrics) !== undefined;
 }
 
 async function answers(cluster: Cluster, pod: LivePod): Promise<boolean> {

@@ -3,17 +3,19 @@ export {
   isPastReturn,
   isSamePlace,
   type Ledger,
+  owedBy,
   type Place,
   type Restore,
   type Staged,
   stampOf,
+  wayBackOf,
   withCalledOff,
   withConfigs,
   withEarlier,
   withEntry,
   withUnsettled,
 } from "./ledger";
-export { comparePositions, compareRevisions, type Position, positionOf } from "./position";
+export { comparePositions, type Position, positionOf } from "./position";
 export {
   anew,
   DESTRUCTIVE,

@@ -1,4 +1,4 @@
-import type { EtcdSpec, HostSpec } from "../../config";
+import { type EtcdSpec, type HostSpec, withoutToken } from "../../config";
 import type { LiveWorkload } from "../ports";
 import type { Position } from "./position";
 import { isSame, type Request, type RequestKind, requestOf } from "./request";
@@ -48,8 +48,8 @@ export interface Restore {
   savedIn?: string | undefined;
   /** A position that the snapshot `saved` is known to include. */
   holds?: Position | undefined;
-  /** A member whose volume has log entries beyond that, which are saved once the first member serves. */
-  saveFrom?: string | undefined;
+  /** The snapshot with the writes beyond that, which is taken from the volume of `from` once the first member serves. */
+  owed?: { snapshot: string; from: string } | undefined;
   /** The etcd image that opens the data of the stopped members. */
   image?: string | undefined;
   /** The members whose data was found damaged before they stopped. Nothing is copied from them. */
@@ -61,6 +61,16 @@ export interface Restore {
   cleared?: { members: string[]; at: string } | undefined;
   /** Whether clients were found to have written to the restored data. */
   served?: true | undefined;
+}
+
+/** The snapshot that has, or will have, all the data that the restore replaces. */
+export function wayBackOf({ owed, saved }: Restore): string | undefined {
+  return owed?.snapshot ?? saved;
+}
+
+/** The member whose volume has the data of this value, if it names a snapshot that has yet to be taken. */
+export function owedBy({ owed }: Restore, value = ""): string | undefined {
+  return owed?.snapshot === withoutToken(value) ? owed.from : undefined;
 }
 
 export function stampOf({ uid, generation }: LiveWorkload): string {

@@ -15,12 +15,7 @@ export function positionOf({ revision = 0, authRevision, applied }: PublicStatus
 
 /** Positive if `a` is ahead of `b`, as far as both are known. */
 export function comparePositions(a: Position, b: Position): number {
-  return compareRevisions(a, b) || difference(a.applied, b.applied);
-}
-
-/** Like `comparePositions`, but only for keys, users and roles. */
-export function compareRevisions(a: Position, b: Position): number {
-  return a.revision - b.revision || difference(a.authRevision, b.authRevision);
+  return a.revision - b.revision || difference(a.authRevision, b.authRevision) || difference(a.applied, b.applied);
 }
 
 function difference(a: number | undefined, b: number | undefined): number {

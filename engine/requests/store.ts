@@ -6,15 +6,19 @@ import { annotatedLedger } from "../upgrade";
 import { type Ledger, withEarlier } from "./ledger";
 import { dataRequest, type Request } from "./request";
 
-export async function readLedger(cluster: Cluster, workload: LiveWorkload | undefined): Promise<Ledger> {
-  return withAnnotations(await load(cluster), cluster.spec, workload);
+export async function readLedger(
+  cluster: Cluster,
+  workload: LiveWorkload | undefined | Promise<LiveWorkload | undefined>,
+): Promise<Ledger> {
+  const [stored, live] = await Promise.all([load(cluster), workload]);
+  return withAnnotations(stored, cluster.spec, live);
 }
 
 /** Writes only if something changes: a cluster that never had a request has no ledger. */
 export function changeLedger(cluster: Cluster, change: (ledger: Ledger) => Ledger): Promise<Ledger> {
   return cluster.retry("the record of one-time requests to be written", async () => {
-    const stored = await load(cluster);
-    const changed = change(withAnnotations(stored, cluster.spec, await cluster.workload()));
+    const [stored, workload] = await Promise.all([load(cluster), cluster.workload()]);
+    const changed = change(withAnnotations(stored, cluster.spec, workload));
     const text = JSON.stringify({ format: FORMAT, ...changed }, undefined, 2);
     if (JSON.stringify(changed) !== JSON.stringify(stored))
       await cluster.platform.ledger.write(cluster.spec, text, changed.inUse);

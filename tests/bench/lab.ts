@@ -30,8 +30,15 @@ export class Lab {
   }
 
   async deploy(scenario: Scenario, program: string): Promise<Stack> {
+    const stack = await this.stack(scenario, program);
+    await stack.up();
+    return stack;
+  }
+
+  /** A stack without resources. */
+  async stack(scenario: Scenario, program = ""): Promise<Stack> {
     this.#project ??= await Project.create({ main: "index.ts", program, packageManager: "npm" });
-    return Stack.deploy(scenario, this.#project.folder, `bench-${this.#stacks++}`, program);
+    return Stack.init(scenario, this.#project.folder, `bench-${this.#stacks++}`, program);
   }
 
   /** Three members with TLS. */

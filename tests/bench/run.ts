@@ -1,10 +1,6 @@
-import { execFileSync } from "node:child_process";
 /** `make bench`. Jest runs it for the end-to-end harness. A part fails if it cannot measure, not if it misses a goal. */
-import { availableParallelism, cpus, totalmem } from "node:os";
-import { measuredCommit } from "../../tools/commit";
 import { describeOnCluster, setDnsCache } from "../e2e/harness";
-import { environment, repository } from "../e2e/harness/cluster/environment";
-import { lockedVersion } from "../e2e/harness/program/locked";
+import { environment } from "../e2e/harness/cluster/environment";
 import { Lab } from "./lab";
 import { changes, peers, pods } from "./parts/changes";
 import { clusters, fifty } from "./parts/clusters";
@@ -13,16 +9,17 @@ import { dns } from "./parts/dns";
 import { gitops } from "./parts/gitops";
 import { leak } from "./parts/leak";
 import { nodes } from "./parts/nodes";
+import { OPERATION_PARTS } from "./parts/operations";
 import { preview } from "./parts/preview";
 import { busy, proxy, restart } from "./parts/restarts";
 import { rolling } from "./parts/rolling";
 import { rotate } from "./parts/rotate";
 import { far, tls } from "./parts/tls";
-import { publish } from "./report/page";
-import { missedGoals } from "./report/results";
-import { type Part, readSettings } from "./settings";
+import { commit, machine, NO_LIMIT_MS, record, say } from "./recording";
+import { isOnHosts, type Part, readSettings } from "./settings";
 
-const parts: Record<Part, (lab: Lab) => Promise<void>> = {
+const parts: Partial<Record<Part, (lab: Lab) => Promise<void>>> = {
+  ...OPERATION_PARTS,
   preview,
   rotate,
   far,
@@ -43,30 +40,12 @@ const parts: Record<Part, (lab: Lab) => Promise<void>> = {
   nodes,
 };
 
-/** Each step has its own limit. After Jest's, a part would go on beside the next one. */
-const NO_LIMIT_MS = 24 * 3_600_000;
-
-const commit = measuredCommit(repository);
-const hardware = `${availableParallelism()} cores (${cpus()[0]?.model}) and ${Math.round(totalmem() / 2 ** 30)} GiB`;
-
-function machine(): string {
-  const cli = execFileSync("pulumi", ["version"], { env: environment().variables, encoding: "utf8" }).trim();
-  const pulumi = `Pulumi's SDK ${lockedVersion("@pulumi/pulumi")} and a build of its CLI ${cli.replace(/^v/, "")}`;
-  return `${hardware}, with Node ${process.versions.node}, ${pulumi}`;
-}
-
-const say = (line: string): boolean => process.stderr.write(`${line}\n`);
-
 describeOnCluster("bench", () => {
-  const lab = new Lab(readSettings(process.env), (row) => {
-    say(`  ${JSON.stringify(row)}`);
-    for (const sentence of "samplesMs" in row ? missedGoals(row) : []) say(`  ${sentence}`);
-    publish(repository, { ...row, commit, machine: machine() });
-  });
+  const lab = new Lab(readSettings(process.env), record);
   const measure = async (part: Part): Promise<void> => {
     say(`bench: ${part}`);
     try {
-      await parts[part](lab);
+      await parts[part]!(lab);
     } catch (error) {
       say(`bench: ${part} failed: ${(error as Error).message}`);
       await lab.clear();
@@ -76,5 +55,5 @@ describeOnCluster("bench", () => {
     }
   };
   afterAll(() => lab.remove(), NO_LIMIT_MS);
-  test.each(lab.settings.parts)("%s", measure, NO_LIMIT_MS);
+  test.each(lab.settings.parts.filter((part) => !isOnHosts(part)))("%s", measure, NO_LIMIT_MS);
 });

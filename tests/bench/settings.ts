@@ -11,6 +11,10 @@ export const PARTS = [
   "pods",
   "tls",
   "gitops",
+  "operations",
+  "operations-command",
+  "large",
+  "large-command",
   "leak",
   "dns",
   "rolling",
@@ -18,13 +22,18 @@ export const PARTS = [
   "clusters",
   "fifty",
   "nodes",
+  "operations-hosts",
+  "large-hosts",
 ] as const;
 export type Part = (typeof PARTS)[number];
+
+export const isOnHosts = (part: Part): boolean => part.endsWith("-hosts");
 
 /** What the README shows, and what the report says about busy clients, a slow kube-proxy and GitOps. */
 const DEFAULT_PARTS: Part[] = ["preview", "changes", "peers", "restart", "busy", "proxy", "pods", "tls", "gitops"];
 export const USERS_ROUND_TRIP_MS = 100;
 export const DISTANCES_MS = [0, USERS_ROUND_TRIP_MS];
+export const LARGE_BYTES = 1e9;
 export const MANY_NODES = 1000;
 export const DNS_CACHE_SECONDS = 30;
 /** How close to a handover a write may fail. */

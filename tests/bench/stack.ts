@@ -25,10 +25,9 @@ export class Stack {
     public program: string,
   ) {}
 
-  static async deploy(scenario: Scenario, project: string, name: string, program: string): Promise<Stack> {
+  static async init(scenario: Scenario, project: string, name: string, program: string): Promise<Stack> {
     const stack = new Stack(scenario, project, name, program);
     await stack.#measure(["stack", "init"], 0);
-    await stack.up();
     return stack;
   }
 

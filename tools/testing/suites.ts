@@ -12,7 +12,7 @@ import { buildEtcd3Image } from "../etcd3-image.ts";
 import { kubernetesBinary } from "../kubernetes.ts";
 import { machineImageFolder } from "../machine-image.ts";
 import { selectRows } from "../pairs.ts";
-import { sum, type Tally } from "../tally.ts";
+import { none, sum, type Tally } from "../tally.ts";
 import { testEnvironment } from "../test-environment.ts";
 import { ensureTools, pulumiTools } from "../tools.ts";
 import { endToEnd } from "./end-to-end.ts";
@@ -65,9 +65,23 @@ export const SUITES: Record<string, Suite> = {
 
 /** These use the harness of the tests to write figures and fixtures. */
 export const RECORDERS: Record<string, Suite> = {
-  bench: { run: () => endToEnd(["--testMatch=<rootDir>/tests/bench/run.ts"], {}) },
+  bench: { run: bench },
   states: onKubernetes("states/*", {}),
 };
+
+async function bench(): Promise<Tally> {
+  const parts = process.env.PULUMI_ETCD_BENCH_PARTS?.match(/[^\s,]+/g) ?? [];
+  const onHosts = parts.filter((part) => part.endsWith("-hosts")).length;
+  const needsCluster = onHosts === 0 || onHosts < parts.length;
+  const tally = needsCluster ? await endToEnd(["--testMatch=<rootDir>/tests/bench/run.ts"], {}) : none;
+  if (onHosts === 0) return tally;
+  await ensureTools(pulumiTools);
+  const args = ["--config", "tests/hosts/faults/jest.config.js", "--testMatch=<rootDir>/tests/bench/run-hosts.ts"];
+  return sum(
+    tally,
+    await onMachines("bench", args, ["etcd-3.6", "etcd-3.5"], { ...process.env, ...(await environment()) }),
+  );
+}
 
 async function unit(): Promise<Tally> {
   const first = sum(await slowUnit.run([]), await programs.run([]));

@@ -19,7 +19,7 @@ export class MetricsClient {
 
   /** @throws EtcdError with code `UNAVAILABLE` */
   read(pod: PodAddress, path: string, deadlineMs: number): Promise<string> {
-    const key = `${keyOf(pod)} ${path}`;
+    const key = keyOf(pod, path);
     const running = this.#running.get(key);
     if (running && performance.now() - running.at <= TOGETHER_MS) return running.page;
     const page = this.#read(pod, path, deadlineMs).finally(() => {
@@ -30,7 +30,7 @@ export class MetricsClient {
   }
 
   async #read(pod: PodAddress, path: string, deadlineMs: number): Promise<string> {
-    const key = keyOf(pod);
+    const key = keyOf(pod, path);
     const ask = async (stream: Duplex): Promise<string> => {
       try {
         if (!stream.writable) throw new Error("the connection was closed");
@@ -72,6 +72,7 @@ function close(this: Duplex): void {
   this.destroy();
 }
 
-function keyOf({ namespace, pod, uid }: PodAddress): string {
-  return `${namespace}/${pod}/${uid}`;
+/** Two pages are often read at once, so each has its own connection. */
+function keyOf({ namespace, pod, uid }: PodAddress, path: string): string {
+  return `${namespace}/${pod}/${uid} ${path}`;
 }

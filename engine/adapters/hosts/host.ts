@@ -81,6 +81,7 @@ export class Host {
   /** As of the last call to `state`. */
   #isOverwritten = false;
   #isForeign = false;
+  #asked: Promise<HostState> | undefined;
   /** Where the installed unit listens, which differs from the config until the member has restarted. */
   #listening: HostSpec;
 
@@ -99,7 +100,17 @@ export class Host {
     return this.place.name;
   }
 
-  async state(): Promise<HostState> {
+  /** Callers that ask at the same moment share one command. */
+  state(): Promise<HostState> {
+    if (this.#asked) return this.#asked;
+    queueMicrotask(() => {
+      this.#asked = undefined;
+    });
+    this.#asked = this.#inspect();
+    return this.#asked;
+  }
+
+  async #inspect(): Promise<HostState> {
     const state = readState(this.hosts, sectionsOf(await this.ssh.run(inspectScript(this.hosts))));
     this.#isOverwritten = state.overwritten;
     this.#isForeign = state.foreign !== undefined;

@@ -10,6 +10,7 @@ import { within } from "../within";
 import { describeFailure } from "./failure";
 import { HostError } from "./host-error";
 import { expectedKey } from "./host-key";
+import { type Session, Sessions, SHELL } from "./sessions";
 
 const CONNECT_TIMEOUT_MS = 10_000;
 
@@ -21,9 +22,6 @@ const BEGIN = "pulumi-etcd-begin";
 
 /** The reason code that an SSH server returns if its settings prohibit a connection (RFC 4254, 5.1). */
 const PROHIBITED = 1;
-
-/** An SSH server rejects more concurrent commands than its MaxSessions setting allows: 10 by default, fewer if hardened. */
-const COMMANDS_AT_ONCE = 4;
 
 /**
  * The reason code that an SSH server returns if there are too many sessions. The server counts a session slightly
@@ -46,7 +44,7 @@ export class Ssh {
   #link: Duplex | undefined;
   #isClosed = false;
   readonly roundTrip = new RoundTrip();
-  readonly #commands = new Slots(COMMANDS_AT_ONCE);
+  readonly #sessions = new WeakMap<Client, Sessions>();
   readonly #closed = new WeakSet<Client>();
   readonly #jump: Ssh | undefined;
 
@@ -66,7 +64,7 @@ export class Ssh {
    * @throws HostError
    */
   async run(script: string, timeoutMs = SCRIPT_TIMEOUT_MS): Promise<string> {
-    const run = () => this.#exec("/bin/sh -s", `echo ${BEGIN}\n${script}`, timeoutMs);
+    const run = () => this.#exec(SHELL, `echo ${BEGIN}\n${script}`, timeoutMs);
     const output = await (this.memory?.recall([this.access.name, script], run) ?? run());
     return output.slice(output.indexOf(BEGIN) + BEGIN.length + 1);
   }
@@ -99,24 +97,21 @@ export class Ssh {
 
   async #exec(command: string, input: string | Readable, timeoutMs: number): Promise<string> {
     const client = await this.#connected();
-    const asRoot = this.access.user === "root" ? command : `sudo -n ${command}`;
-    return this.#commands.run(() => this.#perform(client, asRoot, input, timeoutMs));
+    const start = (each: string, isSpare: boolean): Promise<Session> =>
+      this.#start(client, this.access.user === "root" ? each : `sudo -n ${each}`, isSpare ? 1 : SESSION_TRIES);
+    const sessions = this.#sessions.get(client) ?? new Sessions(start);
+    this.#sessions.set(client, sessions);
+    return sessions.run(command, input, timeoutMs);
   }
 
-  #perform(
-    client: Client,
-    command: string,
-    input: string | Readable,
-    timeoutMs: number,
-    tries = SESSION_TRIES,
-  ): Promise<string> {
+  #start(client: Client, command: string, tries: number): Promise<Session> {
     return this.#request("the SSH connection broke before a command ran", (resolve, reject) => {
-      const again = () => this.#perform(client, command, input, timeoutMs, tries - 1).then(resolve, reject);
+      const again = () => this.#start(client, command, tries - 1).then(resolve, reject);
       client.exec(command, (error, channel) => {
         if (error && isBusy(error) && tries > 1) setTimeout(again, SESSION_PAUSE_MS);
         else if (error) reject(this.#execError(client, error));
         // Listen immediately: the exit code of a short command may arrive together with its channel.
-        else this.#await(channel, input, timeoutMs).then(resolve, reject);
+        else resolve(this.#sessionOn(channel));
       });
     });
   }
@@ -135,35 +130,41 @@ export class Ssh {
     });
   }
 
-  #await(channel: ClientChannel, input: string | Readable, timeoutMs: number): Promise<string> {
+  #sessionOn(channel: ClientChannel): Session {
     let [stdout, stderr] = ["", ""];
-    return new Promise((resolve, reject) => {
-      const fail = (reason: "Command" | "Unreachable", why: string) => reject(this.#error(reason, why));
-      const timer = setTimeout(() => {
-        fail("Command", `a command did not end within ${timeoutMs / 1000} s`);
-        channel.destroy();
-      }, timeoutMs);
-      let code: number | null | undefined;
-      channel.setEncoding("utf8").on("data", (chunk: string) => {
-        stdout += chunk;
-      });
-      channel.stderr.setEncoding("utf8").on("data", (chunk: string) => {
-        stderr += chunk;
-      });
-      channel.on("exit", (exitCode: number | null) => {
-        code = exitCode;
-      });
-      channel.on("close", () => {
-        clearTimeout(timer);
-        if (code === 0) resolve(stdout);
-        else if (code === undefined) fail("Unreachable", "the SSH connection broke while a command ran");
-        else fail("Command", describeFailure(stderr, code, this.access.user));
-      });
-      // A command that ends without reading all of its input causes an error here.
-      channel.on("error", () => {});
+    let code: number | null | undefined;
+    let isOpen = true;
+    channel.setEncoding("utf8").on("data", (chunk: string) => {
+      stdout += chunk;
+    });
+    channel.stderr.setEncoding("utf8").on("data", (chunk: string) => {
+      stderr += chunk;
+    });
+    channel.on("exit", (exitCode: number | null) => {
+      [code, isOpen] = [exitCode, false];
+    });
+    // A command that ends without reading all of its input causes an error here.
+    channel.on("error", () => {});
+    const closed = new Promise((resolve) => channel.on("close", resolve)).then(() => {
+      isOpen = false;
+    });
+    const finish = async (input: string | Readable, timeoutMs: number): Promise<string> => {
       if (typeof input === "string") channel.end(input);
       else input.pipe(channel);
-    });
+      await within(timeoutMs, closed, () => {
+        channel.destroy();
+        return this.#error("Command", `a command did not end within ${timeoutMs / 1000} s`);
+      });
+      if (code === 0) return stdout;
+      if (code === undefined) throw this.#error("Unreachable", "the SSH connection broke while a command ran");
+      throw this.#error("Command", describeFailure(stderr, code, this.access.user));
+    };
+    return {
+      finish,
+      get isOpen() {
+        return isOpen;
+      },
+    };
   }
 
   #connected(): Promise<Client> {
@@ -326,24 +327,4 @@ export class Ssh {
 
 function isBusy(error: Error): boolean {
   return (error as Error & { reason?: number }).reason === TOO_MANY;
-}
-
-/** Limits how many tasks run concurrently. The rest wait in FIFO order. */
-class Slots {
-  readonly #waiting: (() => void)[] = [];
-
-  constructor(private free: number) {}
-
-  async run<T>(task: () => Promise<T>): Promise<T> {
-    if (this.free > 0) this.free -= 1;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    try {
-      return await task();
-    } finally {
-      // Hand the slot directly to the next task.
-      const next = this.#waiting.shift();
-      if (next) next();
-      else this.free += 1;
-    }
-  }
 }

@@ -26,10 +26,12 @@ const BUILT_IN: Record<string, string[]> = {
 export class Discovery {
   readonly #api: ApiClient;
   readonly #known: Map<string, Resource>;
+  readonly #preferred: Map<string, string>;
 
-  constructor(api: ApiClient, known = new Map<string, Resource>()) {
+  constructor(api: ApiClient, known = new Map<string, Resource>(), preferred = new Map<string, string>()) {
     this.#api = api;
     this.#known = known;
+    this.#preferred = preferred;
   }
 
   /** Undefined if the API server does not serve the kind: its CustomResourceDefinition is not installed. */
@@ -43,13 +45,15 @@ export class Discovery {
 
   /** The preferred `group/version` of an API group; undefined if the API server does not know the group. */
   async preferredVersion(group: string): Promise<string | undefined> {
+    if (this.#preferred.has(group)) return this.#preferred.get(group);
     const found = await this.#api.find<{ preferredVersion?: { groupVersion: string } }>({
       method: "GET",
       path: `/apis/${encodeURIComponent(group)}`,
       verb: "discover",
       object: `API group ${group}`,
     });
-    return found?.preferredVersion?.groupVersion;
+    if (found?.preferredVersion) this.#preferred.set(group, found.preferredVersion.groupVersion);
+    return this.#preferred.get(group);
   }
 
   async #load(apiVersion: string): Promise<void> {

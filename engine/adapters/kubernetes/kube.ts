@@ -45,6 +45,7 @@ interface Target {
  */
 interface Lasting {
   kinds: Map<string, Resource>;
+  versions: Map<string, string>;
   granted: Set<string>;
   release?: number;
   pods: MemberPods;
@@ -67,8 +68,8 @@ export class KubeAdapter implements KubePort, KubeStopping, KubeDeleting {
   constructor(access: ClusterAccess | ApiServer, options: ApiClientOptions = {}, lasting?: Lasting) {
     this.#server = serverFor(access);
     this.#api = new ApiClient(this.#server, options);
-    this.#lasting = lasting ?? { kinds: new Map(), granted: new Set(), pods: new MemberPods() };
-    this.#discovery = new Discovery(this.#api, this.#lasting.kinds);
+    this.#lasting = lasting ?? { kinds: new Map(), versions: new Map(), granted: new Set(), pods: new MemberPods() };
+    this.#discovery = new Discovery(this.#api, this.#lasting.kinds, this.#lasting.versions);
   }
 
   /** An adapter that shares the connections and caches reads. */

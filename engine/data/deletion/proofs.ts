@@ -92,7 +92,13 @@ export async function proveGivenUp(
   names: string[],
 ): Promise<string | undefined> {
   const { spec } = cluster;
-  const [workload, pods] = await Promise.all([cluster.workload(), cluster.allPods()]);
+  const reading = cluster.workload();
+  const ledger = reason === "restore" ? readLedger(cluster, reading) : undefined;
+  const [workload, pods, { restoring } = { restoring: undefined }] = await Promise.all([
+    reading,
+    cluster.allPods(),
+    ledger,
+  ]);
   if (reason === "replacement") {
     const token = workload && readReplacement(workload).replacing?.token;
     const name = token && withoutToken(token);
@@ -103,7 +109,6 @@ export async function proveGivenUp(
       ? `${name} is still a member`
       : undefined;
   }
-  const { restoring } = await readLedger(cluster, workload);
   if (!isPastReturn(restoring)) return "the ledger has no restore that replaces the data";
   // The first member's data is deleted to make way for the restored data. The others' data is deleted only after that is
   // written.

@@ -1,5 +1,5 @@
 import { memberName } from "../../../config";
-import { type Cluster, FatalError, isRegisteredAt, ordinalOf } from "../../cluster";
+import { type Cluster, early, FatalError, isRegisteredAt, ordinalOf } from "../../cluster";
 import { type Member, tolerate } from "../../ports";
 import { readLedger } from "../../requests";
 import type { StopProblem, Target } from "./reasons";
@@ -43,8 +43,10 @@ export async function proveNeverFormed(cluster: Cluster): Promise<undefined> {
 
 /** The next update can only start the members again if the ledger records the restore. Not needed if no pod stops. */
 export async function proveRestoring(cluster: Cluster, target: Target): Promise<StopProblem> {
-  const workload = await cluster.workload();
+  const reading = cluster.workload();
+  const ledger = early(readLedger(cluster, reading));
+  const workload = await reading;
   if ("scaled" in target && workload && target.replicas >= workload.replicas) return undefined;
-  const { restoring } = await readLedger(cluster, workload);
+  const { restoring } = await ledger;
   return restoring?.phase ? undefined : "the ledger has no restore that stops the members";
 }

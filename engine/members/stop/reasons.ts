@@ -6,7 +6,7 @@ import type { HealthCheck } from "../health-check";
 import type { LeaderWatch } from "../leaderless";
 
 /** What to stop, and why. The reason determines what must be proven first. */
-export type Stop = Restart | Drain | (Target & { reason: NoVote | Pause });
+export type Stop = Restart | Drain | HeadStart | (Target & { reason: NoVote | Pause });
 
 /** Restarts a member that may be voting, keeping its data. With one or two voters writes pause, as the plan says. */
 export interface Restart {
@@ -42,6 +42,12 @@ export interface Drain {
   reason: "removal";
   pod: LivePod;
   health: HealthCheck;
+}
+
+/** Deletes a follower's pod right before a restore stops all members. That is more than a disruption budget allows. */
+interface HeadStart {
+  reason: "head-start";
+  pod: LivePod;
 }
 
 /** The member is a learner, has left the cluster, or belongs to a cluster that has never had a leader. */

@@ -37,6 +37,7 @@ async function prove(cluster: Cluster, stop: Stop): Promise<StopProblem> {
     case "never-formed":
       return proveNeverFormed(cluster);
     case "restore":
+    case "head-start":
       return proveRestoring(cluster, stop);
     case "discard":
     case "destroy":
@@ -52,6 +53,7 @@ async function act(cluster: Cluster, stop: Stop): Promise<string | undefined> {
   const { kube, hosts } = cluster.ports as StoppingKubePorts & StoppingHostsPorts;
   const { namespace, name } = cluster.spec;
   if (stop.reason === "put-back") await hosts.putBack(stop.pod.name);
+  else if (stop.reason === "head-start") await kube.deletePod(namespace, stop.pod.name, stop.pod.uid);
   else if ("pod" in stop) return endProcess(cluster, stop.pod, stop.reason);
   else if ("scaled" in stop) {
     const { scaled, replicas, fieldManager } = stop;

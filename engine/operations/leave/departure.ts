@@ -72,8 +72,8 @@ export class Departure implements StepwiseChange<Observed, SizeStep> {
     private readonly journal: Journal,
   ) {}
 
-  async look(): Promise<Observed> {
-    const found = await readMembers(this.cluster, this.journal);
+  async look(last?: Observed): Promise<Observed> {
+    const found = await readMembers(this.cluster, this.journal, last);
     return { ...(await readDeparture(this.cluster, this.dropped, found)), ...found };
   }
 

@@ -37,10 +37,12 @@ export class OldMembersChange implements StepwiseChange<Observed, OldMemberStep>
     await recordMigration(this.cluster.ports.kube, workload, this.spec);
   }
 
-  async look(): Promise<Observed> {
-    const found = await readMembers(this.cluster, this.journal);
-    const old = await oldWorkload(this.cluster.ports.kube, this.spec);
-    const oldPods = await this.cluster.oldPods();
+  async look(last?: Observed): Promise<Observed> {
+    const [found, old, oldPods] = await Promise.all([
+      readMembers(this.cluster, this.journal, last),
+      oldWorkload(this.cluster.ports.kube, this.spec),
+      this.cluster.oldPods(),
+    ]);
     const members = oldMembers(found.members, oldPods, this.spec);
     return {
       ...found,

@@ -1,11 +1,10 @@
 import { withoutToken } from "../../../config";
 import { bootstrapIn, closedBootstrap, joiningBootstrap } from "../../../manifests";
 import { type HostsCluster, isRegisteredAt, namedOrdinal, type Replacement } from "../../cluster";
-import { deleteData, type VolumeState } from "../../data";
+import { deleteData } from "../../data";
 import { type Members, notJoined, tryStop } from "../../members";
 import type { HostFacts, LivePod, Member } from "../../ports";
-import type { ReplacementState } from "./replacement-steps";
-import type { MemberSlot } from "./slot";
+import type { MemberSlot, VolumeByEntry } from "./slot";
 
 /** A host that already has the member's files. Its unit exists only while a member may run there. */
 export class HostSlot implements MemberSlot {
@@ -35,10 +34,9 @@ export class HostSlot implements MemberSlot {
   }
 
   /** The data is deleted before the new member is added, so any data found afterwards belongs to the new member. */
-  async volume(entry: ReplacementState["entry"]): Promise<VolumeState> {
-    if (entry !== undefined && entry !== "former") return "new";
+  async volume(): Promise<VolumeByEntry> {
     const { hasData, isInstalled } = await this.facts();
-    return hasData || isInstalled ? "old" : "new";
+    return (entry = "former") => (entry === "former" && (hasData || isInstalled) ? "old" : "new");
   }
 
   async previousPod(pods: LivePod[]): Promise<LivePod | undefined> {

@@ -17,14 +17,12 @@ import {
   readClaim,
   releaseClaim,
   storageOverride,
-  type VolumeState,
   volumeState,
 } from "../../data";
 import { letJoin, type Members, tryStop } from "../../members";
 import type { LivePod, LiveWorkload } from "../../ports";
 import { dropReplacement, proveReplacement, recordReplacement } from "./replacement-proof";
-import type { ReplacementState } from "./replacement-steps";
-import type { MemberSlot } from "./slot";
+import type { MemberSlot, VolumeByEntry } from "./slot";
 
 /**
  * After each failure, the controller creates its own PVC, which starts a new step with a new deadline. This limits the
@@ -59,10 +57,10 @@ export class PodSlot implements MemberSlot {
     return false;
   }
 
-  volume(entry: ReplacementState["entry"]): Promise<VolumeState> {
+  async volume(): Promise<VolumeByEntry> {
+    const claim = await readClaim(this.cluster, this.ordinal);
     // Once the new member has joined, it must keep its volume, whatever the class and size.
-    const { storage, formerClaim }: Partial<Replacement> = entry === "joined" ? {} : this.replacement;
-    return volumeState(this.cluster, this.ordinal, { formerClaim, storage, isInUse: entry === "joined" });
+    return (entry) => volumeState(claim, entry === "joined" ? { isInUse: true } : this.replacement);
   }
 
   async previousPod(pods: LivePod[]): Promise<LivePod | undefined> {
@@ -77,8 +75,8 @@ export class PodSlot implements MemberSlot {
     return dropReplacement(this.cluster);
   }
 
-  close(): Promise<void> {
-    return closeBootstrap(this.cluster);
+  close(look: Members): Promise<void> {
+    return closeBootstrap(this.cluster, look);
   }
 
   /** Kubernetes deletes a PVC once no pod uses it, and the controller then recreates both. */
@@ -100,17 +98,17 @@ export class PodSlot implements MemberSlot {
     return `${waiting}, because its pod has not ended. If the node is gone for good: \`kubectl delete node ${pod.node}\``;
   }
 
-  async createVolume({ workload, members }: Members, admitted: () => void): Promise<string> {
-    const claim = await makeVolume(this.cluster, this.ordinal, workload, this.replacement.storage!).catch(
+  async createVolume(look: Members, admitted: () => void): Promise<string> {
+    const claim = await makeVolume(this.cluster, this.ordinal, look.workload, this.replacement.storage!).catch(
       (error: Error) => {
         this.refusal = error.message;
         throw error;
       },
     );
     // Admit the member only now, because it must not join on a PVC that the controller created.
-    if ((await volumeState(this.cluster, this.ordinal, this.replacement)) === "new") {
+    if (volumeState(await readClaim(this.cluster, this.ordinal), this.replacement) === "new") {
       admitted();
-      await admitMember(this.cluster, this.ordinal, members);
+      await admitMember(this.cluster, this.ordinal, look);
     }
     // The controller has been backing off while there was no volume. Changing the workload makes it retry.
     await recordReplacement(this.cluster, { replacing: { ...this.replacement, proof: undefined, claim } });
@@ -122,9 +120,8 @@ export class PodSlot implements MemberSlot {
   }
 
   async settle(): Promise<void> {
-    const claim = await readClaim(this.cluster, this.ordinal);
+    const [claim] = await Promise.all([readClaim(this.cluster, this.ordinal), markVolumes(this.cluster)]);
     if (claim) await releaseClaim(this.cluster, claim);
-    await markVolumes(this.cluster);
   }
 
   private podIn(pods: LivePod[]): LivePod | undefined {

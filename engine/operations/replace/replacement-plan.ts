@@ -3,6 +3,7 @@ import { PLAIN, peerScheme, stageOf } from "../../../manifests";
 import type { Part } from "../../action";
 import {
   comingPod,
+  early,
   hasKubernetes,
   isOnKubernetes,
   namedOrdinal,
@@ -125,11 +126,10 @@ export function replacementCase(observation: Observation, spec: EtcdSpec, token:
 }
 
 async function problemWith(observation: Observation, replacement: Replacement): Promise<CodedProblem | undefined> {
-  return (
-    membershipProblem(observation, replacement) ??
-    (await unhealthyProblem(observation, replacement)) ??
-    (hasKubernetes(observation) ? volumeProblem(observation, replacement) : undefined)
-  );
+  const found = membershipProblem(observation, replacement);
+  if (found) return found;
+  const ofVolume = hasKubernetes(observation) ? early(volumeProblem(observation, replacement)) : undefined;
+  return (await unhealthyProblem(observation, replacement)) ?? ofVolume;
 }
 
 interface ReplacementPlan {

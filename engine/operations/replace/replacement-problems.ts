@@ -181,7 +181,10 @@ export async function volumeProblem(
 async function probeNameConflict({ cluster }: KubeObservation): Promise<string | undefined> {
   if (!(await mayProbe(cluster))) return undefined;
   const name = volumeProbeName(cluster.spec);
-  const found = [await cluster.get("v1", "PersistentVolumeClaim", name), await cluster.get("batch/v1", "Job", name)];
+  const found = await Promise.all([
+    cluster.get("v1", "PersistentVolumeClaim", name),
+    cluster.get("batch/v1", "Job", name),
+  ]);
   const foreign = found.find((object) => object && !isProbe(object));
   return foreign && `${foreign.kind} ${name}`;
 }

@@ -4,6 +4,7 @@ import {
   type Cluster,
   CORRUPT,
   carryOutSteps,
+  early,
   FatalError,
   isOnHosts,
   type Journal,
@@ -36,7 +37,7 @@ import { HostSlot } from "./host-slot";
 import { PodSlot } from "./pod-slot";
 import { recordReplacement } from "./replacement-proof";
 import { nextReplacementStep, proofStep, type ReplacementState, replacementPlanStep } from "./replacement-steps";
-import type { MemberSlot } from "./slot";
+import type { MemberSlot, VolumeByEntry } from "./slot";
 
 /** Whether the CORRUPT alarm names the old member and no other. */
 export function isBlamed({ formerId }: Replacement, { blamed }: Pick<Observation, "blamed">): boolean {
@@ -53,6 +54,7 @@ export async function readState(
   cluster: Cluster,
   replacement: Replacement,
   { pods, members, leader, blamed }: Pick<Observation, "pods" | "leader" | "blamed"> & Pick<Members, "members">,
+  volumeBy: Promise<VolumeByEntry> = early(slotOf(cluster, replacement).volume()),
 ): Promise<ReplacementState> {
   const member = withoutToken(replacement.token);
   const ordinal = namedOrdinal(cluster.spec, replacement);
@@ -61,7 +63,7 @@ export async function readState(
   const isPrevious = found !== undefined && (found.id === replacement.formerId || (await slot.isStale(found)));
   const started = found?.clientUrls.length ? "joined" : "added";
   const entry = found && (isPrevious ? "former" : found.isLearner ? started : "voter");
-  const volume = await slot.volume(entry);
+  const volume = (await volumeBy)(entry);
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
   const successor = pickSuccessor(
     pods.filter(({ name, terminating }) => name !== member && !terminating && voters.includes(name)),
@@ -135,12 +137,13 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
     await recordReplacement(cluster, {});
   }
 
-  async look(): Promise<Observed> {
-    const found = await readMembers(this.cluster, this.journal);
+  async look(last?: Observed): Promise<Observed> {
+    const volume = early(this.slot.volume());
+    const found = await readMembers(this.cluster, this.journal, last);
     const { blamed } = found.corruption ?? {};
     // A member with other data is no successor.
     const pods = found.pods.filter(({ name }) => name === this.name || !this.odd.includes(name));
-    return { ...found, state: await readState(this.cluster, this.replacement, { ...found, pods, blamed }) };
+    return { ...found, state: await readState(this.cluster, this.replacement, { ...found, pods, blamed }, volume) };
   }
 
   next({ state }: Observed): ReplacementStep | undefined {
@@ -186,16 +189,17 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
   }
 
   async act(look: Observed, step: ReplacementStep): Promise<string | undefined> {
-    const problem = GUARDED.includes(step.kind) && (await this.keepGoodData(look, step));
+    const health = this.health(look);
+    const problem = GUARDED.includes(step.kind) && (await this.keepGoodData(health, look, step));
     if (problem) return problem;
     switch (step.kind) {
       case "disarm":
         await this.cluster.ports.etcd.disarm(look.corruption!.address, CORRUPT, CALL_DEADLINE_MS);
         return "it was disarmed a moment ago";
       case "move-leader":
-        return moveLeader(this.health(look), step, this.journal, await this.slot.previousPod(look.pods));
+        return moveLeader(health, step, this.journal, await this.slot.previousPod(look.pods));
       case "remove":
-        return this.remove(look);
+        return this.remove(health, look);
       case "delete-volume":
         return this.slot.deleteVolume(look);
       case "create-volume":
@@ -203,7 +207,7 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
           this.isStarting = true;
         });
       case "add":
-        return addLearner(this.health(look), this.ordinal, look, this.change);
+        return addLearner(health, this.ordinal, look, this.change);
       case "start":
         return this.slot.letJoin(look);
       case "promote":
@@ -212,9 +216,8 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
   }
 
   /** Compares the members, and makes one with good data the leader, from which the new member copies. */
-  private async keepGoodData(look: Observed, step: ReplacementStep): Promise<string | undefined> {
+  private async keepGoodData(health: HealthCheck, look: Observed, step: ReplacementStep): Promise<string | undefined> {
     const { change, name } = this;
-    const health = this.health(look);
     const unqueried = [{ name, pod: await this.slot.previousPod(look.pods) }];
     const groups = await checkSameData(health, { ...change, unqueried });
     if (typeof groups === "string") return groups;
@@ -245,12 +248,11 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
     );
   }
 
-  private async remove(look: Observed): Promise<string | undefined> {
-    const health = this.health(look);
+  private async remove(health: HealthCheck, look: Observed): Promise<string | undefined> {
     const shut = await health.problem();
     if (shut) return shut;
     // The old member may have been joining, and its bootstrap settings would admit the new pod too early.
-    await this.slot.close();
+    await this.slot.close(look);
     const { name, slot } = this;
     const member = {
       ...memberAt(this.cluster, this.ordinal, look.members)!,
@@ -268,7 +270,7 @@ export class MemberReplacement implements StepwiseChange<Observed, ReplacementSt
     await this.assertSource(look);
     // From here on, the new member depends on its data like any other member.
     if (!this.marked) {
-      await this.slot.close();
+      await this.slot.close(look);
       await this.slot.settle?.();
       this.marked = true;
     }

@@ -3,7 +3,7 @@ import { probeJob, probeMetadata } from "../../../manifests";
 import { claimFromTemplate, FatalError, type KubeCluster } from "../../cluster";
 import { claimName, deleteData, hasSpareVolume, hasStaticVolume, LIST_VOLUMES, may, readSupply } from "../../data";
 import type { LiveWorkload } from "../../ports";
-import { HeldUp, removeJob, runJob } from "../snapshot";
+import { HeldUp, runJob, tryRemoveJobs } from "../snapshot";
 
 const CLAIM = "PersistentVolumeClaim";
 
@@ -22,8 +22,11 @@ export class VolumeProbe {
   /** Warns about what the probe cannot verify or cannot clean up. */
   async warnings(): Promise<string[]> {
     const { cluster } = this;
-    const { className, isStatic, retains } = await readSupply(cluster, this.workload, this.storage);
-    if (!(await mayProbe(cluster))) return [unproven("run Jobs on dedicated PersistentVolumeClaims")];
+    const [{ className, isStatic, retains }, isAllowed] = await Promise.all([
+      readSupply(cluster, this.workload, this.storage),
+      mayProbe(cluster),
+    ]);
+    if (!isAllowed) return [unproven("run Jobs on dedicated PersistentVolumeClaims")];
     if (isStatic) return (await may(cluster, LIST_VOLUMES)) ? [] : [unproven("list PersistentVolumes")];
     return retains
       ? [
@@ -98,11 +101,13 @@ export class VolumeProbe {
 export async function removeProbe(cluster: KubeCluster): Promise<void> {
   const name = volumeProbeName(cluster.spec);
   if (!(await cluster.retry("the user's permissions", () => mayProbe(cluster)))) return;
-  await removeJob(cluster, name);
-  await cluster.wait("ETCD_DELETION_BLOCKED", `${CLAIM} ${name} to be deleted`, async () => {
+  const removeClaim = async (): Promise<string | undefined> => {
     const claim = await cluster.get("v1", CLAIM, name);
-    if (!claim) return { done: undefined };
-    return (await deleteData({ reason: "scratch", cluster, claims: [claim] })) ?? "it is still there";
+    return claim && ((await deleteData({ reason: "scratch", cluster, claims: [claim] })) ?? "it is still there");
+  };
+  await cluster.wait("ETCD_DELETION_BLOCKED", `the Job and the ${CLAIM} ${name} to be deleted`, async () => {
+    const [ofJob, ofClaim] = await Promise.all([tryRemoveJobs(cluster, [name]), removeClaim()]);
+    return ofJob ?? ofClaim ?? { done: undefined };
   });
 }
 

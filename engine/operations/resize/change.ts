@@ -4,6 +4,7 @@ import {
   awaitTemplate,
   carryOutSteps,
   changesOf,
+  early,
   FatalError,
   type Journal,
   type KubeCluster,
@@ -65,10 +66,10 @@ export class SizeChange implements StepwiseChange<Observed, SizeStep> {
     await this.health(this.target).untilHealthy();
   }
 
-  async look(): Promise<Observed> {
+  async look(last?: Observed): Promise<Observed> {
     const { ports, spec } = this.cluster;
-    const found = await readMembers(this.cluster, this.journal);
-    const size = await readSize(ports, spec, found.workload, found.members);
+    const found = await readMembers(this.cluster, this.journal, last);
+    const size = await readSize(ports, spec, found.workload, found.members, found);
     return { ...found, state: { ...size, leader: found.leader, candidates: found.pods } };
   }
 
@@ -127,18 +128,19 @@ export class SizeChange implements StepwiseChange<Observed, SizeStep> {
 
   private async add(ordinal: number, look: Observed): Promise<string | undefined> {
     const health = this.health(look.state.members);
+    const used = early(usedVolumes(this.cluster.ofSize(ordinal + 1), ordinal, look.state.pods));
     const shut = await health.problem();
     if (shut) return shut;
-    const [problem] = await usedVolumes(this.cluster.ofSize(ordinal + 1), ordinal, look.state.pods);
+    const [problem] = await used;
     if (problem) throw new FatalError("ETCD_OLD_VOLUMES_FOUND", describeProblem(problem));
     // The bootstrap settings list the cluster's members, and include the new one only after its promotion.
-    await closeBootstrap(this.cluster.ofSize(ordinal));
+    await closeBootstrap(this.cluster.ofSize(ordinal), look);
     return addLearner(health, ordinal, look);
   }
 
   private async start(ordinal: number, look: Observed): Promise<string> {
     if (look.state.pods > ordinal) return letJoin(this.cluster, ordinal, look);
-    if (!look.state.joining?.started) await admitMember(this.cluster, ordinal, look.members);
+    if (!look.state.joining?.started) await admitMember(this.cluster, ordinal, look);
     if (this.storage) await makeVolume(this.cluster, ordinal, look.workload, this.storage);
     await this.cluster.ports.kube.apply(this.sized(ordinal + 1, look.workload));
     await awaitTemplate(this.cluster);
@@ -155,7 +157,7 @@ export class SizeChange implements StepwiseChange<Observed, SizeStep> {
     }
     // From here on, the new member depends on its data like any other member.
     if (this.marked !== ordinal) {
-      await closeBootstrap(this.cluster.ofSize(members));
+      await closeBootstrap(this.cluster.ofSize(members), look);
       await markVolumes(this.cluster.ofSize(ordinal + 1));
       this.marked = ordinal;
     }
@@ -165,7 +167,7 @@ export class SizeChange implements StepwiseChange<Observed, SizeStep> {
   private async remove(ordinal: number, look: Observed): Promise<string | undefined> {
     const { members, joining } = look.state;
     if (joining) {
-      await closeBootstrap(this.cluster.ofSize(members));
+      await closeBootstrap(this.cluster.ofSize(members), look);
       // A learner's PVC is not annotated yet. If this update stops here, the next one must not start a new member on its
       // data.
       await markLeft(this.cluster, ordinal);
@@ -180,8 +182,7 @@ export class SizeChange implements StepwiseChange<Observed, SizeStep> {
   }
 
   private async stop(ordinal: number, { workload, state }: Observed): Promise<string> {
-    await markVolumes(this.cluster.ofSize(state.members));
-    await markLeft(this.cluster, ordinal);
+    await Promise.all([markVolumes(this.cluster.ofSize(state.members)), markLeft(this.cluster, ordinal)]);
     const problem = await tryStop(this.cluster, {
       reason: "removed",
       scaled: this.sized(ordinal, workload),

@@ -1,6 +1,6 @@
 import { isSnapshot, keyName, memberName, minorOf, versionInTag, withoutToken } from "../../../config";
 import type { StoppedVolume } from "../../../manifests";
-import type { Cluster, FatalError } from "../../cluster";
+import { type Cluster, early, FatalError } from "../../cluster";
 import { claimName } from "../../data";
 import type { LiveWorkload } from "../../ports";
 import {
@@ -32,9 +32,14 @@ export interface Restoring {
   copyAgain(holds: Position): Promise<void>;
 }
 
+/** The changes to the record of the restore, and to the rest of the ledger. */
+export type Cleared = [Partial<Restore>, Partial<Ledger>];
+
+const KEPT = "before-restore";
+
 /**
- * Makes sure that the new data or a kept snapshot has every write on the stopped members' volumes, and records that for
- * `deleteData`. Anything that was seen before the members stopped may be hours old.
+ * Makes sure that the new data, a snapshot or a remaining volume has every write on a stopped member's volume, which
+ * `deleteData` requires. Anything that was seen before the members stopped may be hours old.
  */
 export class Clearance {
   constructor(
@@ -43,23 +48,41 @@ export class Clearance {
     private readonly of: Restoring,
   ) {}
 
-  /** Clears the volume of `first`, which the restored data replaces. `earlier`: the first member of an earlier attempt. */
-  async forFirst(first: number, earlier: number[]): Promise<void> {
-    await this.clear([first, ...earlier], async (readings) => {
-      if (!isSnapshot(this.of.goal)) return this.copyNewest(readings);
-      const newest = unsaved(readings, this.of.restore.holds);
-      const later = laterSource(newest, this.of.restore.holds, memberName(this.cluster.spec, first));
-      if (later) await this.of.record({ saveFrom: later.name });
-      else await this.save(newest);
+  /**
+   * Clears the volume of `first`, which the restored data replaces. `earlier`: the first member of an earlier attempt.
+   * Returns what to record before the deletion.
+   */
+  forFirst(first: number, earlier: number[]): Promise<Cleared> {
+    return this.clear([first, ...earlier], async (readings) => {
+      const { goal, restore } = this.of;
+      if (!isSnapshot(goal)) return this.copyNewest(readings).then(() => ({}));
+      const newest = unsaved(readings, restore.holds);
+      const later = laterSource(newest, memberName(this.cluster.spec, first));
+      if (!later || !this.cluster.spec.backup) return this.save(newest).then(() => ({}));
+      return { owed: { snapshot: this.nextName, from: later.name } };
     });
+  }
+
+  /** Takes the snapshot of the last writes early, because the cluster returns to it. */
+  async saveOwed(): Promise<void> {
+    const { owed, holds, saved } = this.of.restore;
+    const newest = unsaved(await this.read(), holds);
+    await this.save(newest);
+    if (newest.length > 0) return;
+    throw new FatalError(
+      "ETCD_RESTORE_INCOMPLETE",
+      `the writes after ${saved} were lost with the data of ${owed!.from}`,
+    );
   }
 
   /** Clears the other volumes, while the first member serves. Somebody may have started their members meanwhile. */
   async forOthers(ordinals: number[]): Promise<void> {
-    await this.clear(ordinals, (readings) => {
+    const cleared = await this.clear(ordinals, async (readings) => {
       const { goal, restore, staged } = this.of;
-      return this.save(unsaved(readings, isSnapshot(goal) ? restore.holds : staged && positionIn(staged)));
+      await this.save(unsaved(readings, isSnapshot(goal) ? restore.holds : staged && positionIn(staged)));
+      return {};
     });
+    await this.of.record(...cleared);
   }
 
   /**
@@ -72,12 +95,13 @@ export class Clearance {
     const readings = await readStopped(site, cluster, [volume], {
       image: of.restore.staged?.image || cluster.spec.image,
     });
+    await site.endTrial(cluster);
     this.assertRead(readings);
     const [found] = byAge(readings);
     if (!found) return undefined;
     if (found.position.revision > Number(of.ledger.revision ?? 0)) return BigInt(found.position.revision);
     if (!cluster.spec.backup || this.isDiscarded) return undefined;
-    const { saved } = await this.snapshot([found]);
+    const { saved } = await this.snapshot([found], keptName(cluster, KEPT));
     cluster.ports.report.inform?.(`the data of the interrupted restore is kept as ${saved} until you delete it`);
     return undefined;
   }
@@ -92,23 +116,28 @@ export class Clearance {
     return restore.members === 0 || (isSnapshot(goal) && (this.isDiscarded || restore.saved === undefined));
   }
 
-  private async clear(ordinals: number[], keep: (readings: Reading[]) => Promise<void>): Promise<void> {
+  private async clear(ordinals: number[], keep: (readings: Reading[]) => Promise<Partial<Restore>>): Promise<Cleared> {
     const { cluster, of } = this;
-    const workload = await cluster.retry("the workload to be read", () => requireWorkload(cluster));
+    const workload = this.workload();
     const readings = this.hasNothingToKeep ? [] : await this.read(workload);
-    if (!this.hasNothingToKeep) await keep(readings);
+    const kept = this.hasNothingToKeep ? { owed: undefined } : await keep(readings);
     const revision = byAge(readings)[0]?.position.revision ?? 0;
-    await of.record(
-      { cleared: { members: ordinals.map((ordinal) => memberName(cluster.spec, ordinal)), at: stampOf(workload) } },
+    const members = ordinals.map((ordinal) => memberName(cluster.spec, ordinal));
+    return [
+      { ...kept, cleared: { members, at: stampOf(await workload) } },
       revision > Number(of.ledger.revision ?? 0) ? { revision: String(revision) } : {},
-    );
+    ];
+  }
+
+  private workload(): Promise<LiveWorkload> {
+    return early(this.cluster.retry("the workload to be read", () => requireWorkload(this.cluster)));
   }
 
   /** Reads all volumes that may have data of the old cluster. */
-  private async read(workload: LiveWorkload): Promise<Reading[]> {
+  private async read(workload = this.workload()): Promise<Reading[]> {
     const { site, cluster } = this;
     const { goal, restore } = this.of;
-    const { members, corrupt = [], saveFrom, cleared, phase } = restore;
+    const { members, corrupt = [], owed, cleared, phase } = restore;
     const all = Array.from({ length: members }, (_, ordinal) => volumeOf(cluster, ordinal)).filter(
       ({ name }, ordinal) =>
         !corrupt.includes(name) && !(phase === "written" && ordinal === firstOf(cluster.spec, restore)),
@@ -123,8 +152,10 @@ export class Clearance {
     const areEnough = (readings: Reading[]): boolean =>
       isSnapshot(goal) &&
       isMajority(readings, members, earlier) &&
-      (saveFrom === undefined || byAge(readings).some(({ name }) => name === saveFrom));
-    const image = restore.image ?? membersImage(cluster, workload);
+      (!owed || byAge(readings).some(({ name }) => name === owed.from));
+    // The stamp must be older than the readings.
+    const live = await workload;
+    const image = restore.image ?? membersImage(cluster, live);
     const readings = this.withoutRestored(await readStopped(site, cluster, volumes, { image, areEnough }));
     if (!areEnough(readings)) this.assertRead(readings);
     const [damaged] = readings.filter(({ damage }) => damage !== undefined);
@@ -173,19 +204,25 @@ export class Clearance {
 
   /** `newest`: volumes with the same data. */
   private async save(newest: WithData[]): Promise<void> {
-    const [source] = newest;
-    if (!source) return;
+    const { owed } = this.of.restore;
+    const sources = newest.toSorted((a, b) => Number(b.name === owed?.from) - Number(a.name === owed?.from));
+    const [source] = sources;
+    if (!source) return owed && this.of.record({ owed: undefined });
     if (!this.cluster.spec.backup) {
       const fix = `Set ${keyName("backup")}, so that the update can save them as a snapshot. ${this.site.givingUp(this.cluster, source)}`;
       throw restoreFailure(this.of.goal, `${source.name} has writes that the recovered data lacks`, fix);
     }
-    const { saved, savedIn } = await this.snapshot(newest);
-    await this.of.record({ saved, savedIn, holds: source.position, saveFrom: undefined });
+    const { saved, savedIn } = await this.snapshot(sources, this.nextName);
+    await this.of.record({ saved, savedIn, holds: source.position, owed: undefined });
   }
 
-  private async snapshot(sources: StoppedVolume[]): Promise<Saved> {
+  private get nextName(): string {
+    return this.of.restore.owed?.snapshot ?? keptName(this.cluster, KEPT);
+  }
+
+  private async snapshot(sources: StoppedVolume[], name: string): Promise<Saved> {
     const { site, cluster } = this;
-    const name = keptName(cluster, "before-restore");
+    await site.endTrial(cluster);
     cluster.ports.report.progress?.(`saving the last writes as ${name}`);
     return site.save(cluster, sources, name).finally(() => site.endTrial(cluster));
   }

@@ -1,7 +1,7 @@
 import { MAX_REPLICAS } from "../../../config";
 import { type Operation, type Part, withNewVolumes } from "../../action";
 import { refuse } from "../../cluster";
-import { DESTRUCTIVE, dueSource, readLedger } from "../../requests";
+import { DESTRUCTIVE, dueSource, owedBy, readLedger } from "../../requests";
 import { DataRestore } from "./restore";
 import { planRestore } from "./restore-plan";
 import { readRestoreState } from "./restore-state";
@@ -37,7 +37,9 @@ export const restore: Operation<{ asked: string | undefined }> = {
     const { steps, notes, replaces } = plan;
     const does = (kind: string) => steps.some((step) => step.kind === kind);
     const cluster = observation.cluster.withSpec(request.spec);
-    if (does("verify")) refuse(await siteOf(cluster).problems(cluster, plan.goal!, review.due.restore !== undefined));
+    const { restoring } = review.ledger;
+    const mustExist = review.due.restore !== undefined && !(restoring && owedBy(restoring, plan.goal));
+    if (does("verify")) refuse(await siteOf(cluster).problems(cluster, plan.goal!, mustExist));
     const mends = steps.some(({ kind }) => kind !== "call-off");
     const after = {
       observation: plan.after,

@@ -1,5 +1,5 @@
 import { REVISION_BUMP } from "../../../manifests";
-import { comparePositions, compareRevisions, type Position } from "../../requests";
+import { comparePositions, type Position } from "../../requests";
 import type { Reading } from "./stopped-volumes";
 
 /* Decides from the stopped members' volumes whether a restore or recovery may delete them. Pure. */
@@ -20,12 +20,9 @@ export function unsaved(readings: Reading[], kept: Position | undefined): WithDa
   return [newest, ...others.filter(({ position }) => comparePositions(position, newest.position) === 0)];
 }
 
-/**
- * A leader that stops hands over, and a client that signs in adds a log entry. Such entries look like a new lease, so they
- * must be saved, too. But clients need not wait for that if a volume that is deleted later has them. Returns that volume.
- */
-export function laterSource(newest: WithData[], kept: Position | undefined, first: string): WithData | undefined {
-  return newest.find(({ name, position }) => name !== first && kept && compareRevisions(position, kept) === 0);
+/** Clients need not wait for the snapshot of the last writes if a volume that is deleted later has them. */
+export function laterSource(newest: WithData[], first: string): WithData | undefined {
+  return newest.find(({ name }) => name !== first);
 }
 
 /** Every acknowledged write is on a majority of the volumes. `earlier`: how many were read before they were deleted. */

@@ -15,15 +15,15 @@ import {
   type HostsCluster,
   namedOrdinal,
   timeFor,
+  URGENT,
   untilAnswered,
   watchingMemberProgress,
-  writeReplacement,
 } from "../../cluster";
 import { awaitDeletion, claimName, claimNames } from "../../data";
 import { stopMember } from "../../members";
 import { expected, type HostsPorts, type HostTrial, tolerate } from "../../ports";
 import { dataRequest, requestProblem } from "../../requests";
-import { requireWorkload } from "./restore-workload";
+import { forgetReplacement, HEAD_START_MS, requireWorkload } from "./restore-workload";
 import type { RestoreTarget, Trial, TrialTask } from "./target";
 import { errorOf, meetTrial, notStarted, trialClient } from "./trial";
 
@@ -73,6 +73,7 @@ export const ON_HOSTS: RestoreTarget<HostsPorts> = {
 
   startTrial: startHostTrial,
   endTrial: (cluster) => endTrials(cluster, [SCRATCH]),
+  dismissReaders: (cluster) => endTrials(cluster, [SCRATCH]),
 
   async awaitStopped(cluster, volumes) {
     const pods = await cluster.retry("the hosts to answer", () => cluster.allPods());
@@ -109,7 +110,11 @@ export const ON_HOSTS: RestoreTarget<HostsPorts> = {
     await endTrials(cluster, [SCRATCH, ...recoveryClaimNames(spec).filter((name) => names.includes(name))]);
   },
 
-  stop: (cluster) => stopUnits(cluster, hostNames(cluster.spec)),
+  async stop(cluster, followers) {
+    const first = followers.map(({ name }) => name);
+    if (first.length > 0) await stopUnits(cluster, first).then(() => cluster.ports.clock.sleep(HEAD_START_MS));
+    await stopUnits(cluster, hostNames(cluster.spec));
+  },
 
   async write(cluster, { host, claim }, bump) {
     const { ports, spec } = cluster;
@@ -127,16 +132,18 @@ export const ON_HOSTS: RestoreTarget<HostsPorts> = {
 
   async start({ cluster }, spec, first) {
     const name = memberName(spec, first);
-    // Clear the record of an interrupted replacement, which would otherwise resume.
     await cluster.retry("the first member to be prepared", async () =>
-      writeReplacement(cluster.ports, await requireWorkload(cluster), {}),
+      forgetReplacement(cluster, await requireWorkload(cluster)),
     );
     await ON_HOSTS.run(cluster, 1, first);
     const look = async (): Promise<{ done: unknown } | string> => {
       const pod = (await cluster.pods()).find((each) => each.name === name);
       return pod?.ready ? { done: await cluster.members([pod]) } : (pod?.trouble ?? "it is not ready yet");
     };
-    await cluster.wait("ETCD_RESTORE_INCOMPLETE", `${name} to serve the data`, look, watchingMemberProgress(cluster));
+    await cluster.wait("ETCD_RESTORE_INCOMPLETE", `${name} to serve the data`, look, {
+      ...URGENT,
+      ...watchingMemberProgress(cluster),
+    });
   },
 
   run(cluster, members, first) {
@@ -207,11 +214,12 @@ async function startHostTrial(cluster: HostsCluster, { from, into = SCRATCH }: T
   const restoring = ports.snapshots.startTrial({ host, ...source, into, clientCa: client.ca });
   const rejection = await untilAnswered(cluster, restoring, "the test restore");
   if (rejection) throw errorOf({ container: "restore", ...rejection }, spec);
+  const process = { pod: ports.snapshots.trialPod(host), uid: randomUUID() };
   const look = async (): Promise<{ done: Trial } | string> => {
     // This also renews the Lease.
     const exit = await ports.snapshots.trialExit(host);
     if (exit) throw errorOf({ container: "etcd", ...exit }, spec);
-    const trial = await meetTrial(cluster, ports.snapshots.trialPod(host), client).catch(tolerate("no-answer"));
+    const trial = await meetTrial(cluster, process, client).catch(tolerate("no-answer"));
     return trial ? { done: { ...trial, host } } : notStarted();
   };
   const work = async () => ({ doing: "the test restore is reading its database", longestMs: timeFor(mostData(spec)) });

@@ -10,10 +10,22 @@ import {
   stageOf,
 } from "../../../manifests";
 import { checkRestoreSource } from "../../checks";
-import { FatalError, type KubeCluster } from "../../cluster";
+import { early, FatalError, type KubeCluster, URGENT } from "../../cluster";
 import { claimName, classProblems, deleteData, foreignClaims, hasOwnLabels, isForeign, releaseClaim } from "../../data";
 import type { KubePorts } from "../../ports";
-import { awaitJob, failureOf, holdUp, isRunning, lastExit, ownPods, readJob, removeJob, runJob } from "../snapshot";
+import {
+  awaitJob,
+  failureOf,
+  holdUp,
+  isRunning,
+  type LiveJob,
+  lastExit,
+  ownPods,
+  readJob,
+  removeJob,
+  runJob,
+  tryRemoveJobs,
+} from "../snapshot";
 import { claimRetentionProblems } from "./claim-retention";
 import {
   awaitNoPods,
@@ -29,6 +41,9 @@ import type { RestoreTarget, Trial, TrialTask } from "./target";
 import { errorOf, meetTrial, notStarted, trialClient } from "./trial";
 
 const CLAIM = "PersistentVolumeClaim";
+
+/** A pod usually starts within this time. */
+const START_MS = 5000;
 
 export const ON_KUBERNETES: RestoreTarget<KubePorts> = {
   async claims(cluster, names) {
@@ -74,7 +89,8 @@ export const ON_KUBERNETES: RestoreTarget<KubePorts> = {
     `If its data is lost for good, discard it (kubectl -n ${namespace} delete pvc ${claim} --wait=false; kubectl -n ${namespace} delete pod ${name} --force)`,
 
   startTrial: startTrialJob,
-  endTrial: removeJobs,
+  endTrial: (cluster) => removeJob(cluster, ...jobNames(cluster)),
+  dismissReaders: (cluster) => cluster.retry("the Jobs to be deleted", () => tryRemoveJobs(cluster, jobNames(cluster))),
 
   awaitStopped: (cluster, volumes) =>
     awaitNoPods(
@@ -85,13 +101,13 @@ export const ON_KUBERNETES: RestoreTarget<KubePorts> = {
   startReader: async ({ ports, spec }, volume) => void (await ports.kube.apply(renderReaderJob(spec, volume))),
 
   async readerOf(cluster, { name }) {
-    const job = await readJob(cluster, readerJobName(name));
-    if (!job) return "its Job is gone";
-    const pods = await ownPods(cluster, job);
+    const live = await readJob(cluster, readerJobName(name));
+    if (!live) return "its Job is gone";
+    const pods = ownPods(live);
     const [exit, running] = [lastExit(pods), pods.find(isRunning)];
     if (exit) return { exit };
-    if (running) return { pod: running.metadata.name };
-    return failureOf(job) ?? (await holdUp(cluster, job))?.text ?? "its pod has not started";
+    if (running) return { pod: running.metadata.name, uid: running.metadata.uid };
+    return failureOf(live.job) ?? (await whyNotStarted(cluster, live)) ?? "its pod has not started";
   },
 
   save: saveVolume,
@@ -109,50 +125,58 @@ async function startTrialJob(cluster: KubeCluster, task: TrialTask): Promise<Tri
   const [name, id] = [restoreJobName(spec), randomUUID()];
   const client = await trialClient(cluster);
   const look = async (): Promise<{ done: Trial } | string> => {
-    const job = await readJob(cluster, name);
-    if (!job) await ports.kube.apply(renderTrialJob(spec, { ...task, id, clientCa: client.ca }));
-    const pods = job?.metadata.annotations?.[SNAPSHOT_FOR] === id ? await ownPods(cluster, job) : [];
+    const live = await readJob(cluster, name);
+    if (!live) await ports.kube.apply(renderTrialJob(spec, { ...task, id, clientCa: client.ca }));
+    const pods = live?.job.metadata.annotations?.[SNAPSHOT_FOR] === id ? ownPods(live) : [];
     const exit = lastExit(pods);
     if (exit) throw errorOf(exit, spec);
-    const failure = job && failureOf(job);
+    const failure = live && failureOf(live.job);
     if (failure !== undefined) throw new FatalError("ETCD_RESTORE_FAILED", `the test restore has failed: ${failure}`);
-    const running = pods.find(isRunning);
-    return running ? { done: await meetTrial(cluster, running.metadata.name, client) } : notStarted();
+    const running = pods.find(isRunning)?.metadata;
+    return running ? { done: await meetTrial(cluster, { pod: running.name, uid: running.uid }, client) } : notStarted();
   };
   return awaitJob(cluster, name, "the test restore", look, mostData(spec));
 }
 
+/** Listing the Events takes time, and clients are waiting. */
+async function whyNotStarted(cluster: KubeCluster, live: LiveJob): Promise<string | undefined> {
+  const { creationTimestamp = "" } = live.job.metadata;
+  if (cluster.ports.clock.now() - Date.parse(creationTimestamp) < START_MS) return undefined;
+  return (await holdUp(cluster, live))?.text;
+}
+
 /** A reader that an interrupted update has left would also keep its member from opening the database. */
-async function removeJobs(cluster: KubeCluster): Promise<void> {
-  const { spec } = cluster;
+function jobNames({ spec }: KubeCluster): string[] {
   const readers = Array.from({ length: MAX_REPLICAS }, (_, ordinal) => readerJobName(memberName(spec, ordinal)));
-  await removeJob(cluster, restoreJobName(spec), ...readers);
+  return [restoreJobName(spec), ...readers];
 }
 
 /** Deletes PVCs and waits until they are gone. A Job's pod blocks the deletion of its PVCs even after it has finished. */
-export async function deleteClaims(cluster: KubeCluster, names: string[]): Promise<void> {
-  const { spec } = cluster;
-  await removeJobs(cluster);
-  for (const name of names) {
-    await cluster.wait("ETCD_DELETION_BLOCKED", `${CLAIM} ${name} to be deleted`, async () => {
-      const claim = await cluster.get("v1", CLAIM, name);
-      if (!claim) return { done: undefined };
-      await releaseClaim(cluster, claim);
-      const reason = recoveryClaimNames(spec).includes(name) ? "scratch" : "restore";
-      return (await deleteData({ reason, cluster, claims: [claim] })) ?? "a pod still uses it";
-    });
-  }
+export function deleteClaims(cluster: KubeCluster, names: string[]): Promise<void> {
+  const remove = async (name: string): Promise<string | undefined> => {
+    const claim = await cluster.get("v1", CLAIM, name);
+    if (!claim) return undefined;
+    await releaseClaim(cluster, claim);
+    const reason = recoveryClaimNames(cluster.spec).includes(name) ? "scratch" : "restore";
+    const doubt = claim.metadata.deletionTimestamp ? undefined : await deleteData({ reason, cluster, claims: [claim] });
+    return doubt ?? `a pod still uses ${name}`;
+  };
+  const look = async (): Promise<{ done: undefined } | string> => {
+    const left = await Promise.all([tryRemoveJobs(cluster, jobNames(cluster)), ...names.map(remove)]);
+    return left.find(Boolean) ?? { done: undefined };
+  };
+  return cluster.wait("ETCD_DELETION_BLOCKED", `${CLAIM} ${names.join(", ")} to be deleted`, look, URGENT);
 }
 
 /** Writes the data from the `from` PVC to a new volume for the first member, and raises its revision by `bump`. */
 async function writeFirstVolume(cluster: KubeCluster, from: string, bump: bigint): Promise<void> {
   const { ports, spec } = cluster;
   const [name, into] = [restoreJobName(spec), claimName(spec, 0)];
+  const workload = early(cluster.retry("the workload to be read", () => requireWorkload(cluster)));
   const id = await createClaim(cluster, into);
-  const start = async () => {
-    const scheme = peerScheme(stageOf((await requireWorkload(cluster)).templateAnnotations) ?? PLAIN);
-    await ports.kube.apply(renderWriteJob(spec, { id, from, into, scheme, bump: String(bump) }));
-  };
+  const scheme = peerScheme(stageOf((await workload).templateAnnotations) ?? PLAIN);
+  const start = async (): Promise<void> =>
+    void (await ports.kube.apply(renderWriteJob(spec, { id, from, into, scheme, bump: String(bump) })));
   const texts = { what: "writing the data", consequence: "the members stay stopped" };
   await runJob(cluster, { name, id, start, ...texts, advice: "Fix it and run the update again" });
 }

@@ -4,6 +4,7 @@ import { CALL_DEADLINE_MS, type Cluster, FatalError, failedStep, type Observatio
 import { isFailure } from "../../ports";
 import { changeLedger, type Ledger, positionOf, type Staged } from "../../requests";
 import { isOfOtherCluster, restoreAccounts } from "../../users";
+import type { Restoring } from "./clearance";
 import { makeFit } from "./fit";
 import { hasLeader, insteadOf, restoreFailure } from "./recovery-problems";
 import { isOnlyStaged, programOf, type RestoreState } from "./restore-state";
@@ -23,11 +24,15 @@ export class Proof {
     private readonly observation: Observation,
     spec: EtcdSpec,
     private readonly state: RestoreState,
-    private readonly ledger: Ledger,
+    private readonly of: Pick<Restoring, "ledger" | "restore">,
   ) {
     this.cluster = observation.cluster.withSpec(spec);
     this.site = siteOf(this.cluster);
     this.goal = state.goal ?? state.restore.token;
+  }
+
+  private get ledger(): Ledger {
+    return this.of.ledger;
   }
 
   /** Restores the data to a dedicated volume, and adjusts it to the config. `changes` lists the adjustments. */
@@ -94,7 +99,7 @@ export class Proof {
     const { volume, s3, remote, image, restore } = backup;
     // A snapshot saved before a restore is read from this cluster's storage, so rolling back takes one line even if
     // `from` is set.
-    const keeper = [state.restore, ...ledger.entries].find(({ saved }) => saved === snapshot);
+    const keeper = [this.of.restore, ...ledger.entries].find(({ saved }) => saved === snapshot);
     if (keeper?.savedIn) return { snapshot, place: { claim: keeper.savedIn, image } };
     const own = volume ? { claim: backupClaimName(cluster.spec), image } : { s3, remote, image };
     return { snapshot, place: keeper ? own : (restore?.from ?? own) };

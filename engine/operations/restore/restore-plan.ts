@@ -3,7 +3,7 @@ import { PLAIN, stageOf } from "../../../manifests";
 import { type Observation, refuse, withFirstMember } from "../../cluster";
 import { claimName } from "../../data";
 import type { PlanStep } from "../../plan";
-import { dataRequest, declineStep, type Ledger, requestProblem } from "../../requests";
+import { dataRequest, declineStep, type Ledger, owedBy, requestProblem, wayBackOf } from "../../requests";
 import { isOfOtherCluster } from "../../users";
 import { restoreProblems } from "./restore-case";
 import { type RestoreState, readRestoreState } from "./restore-state";
@@ -64,13 +64,14 @@ async function following(
   goal: string,
 ): Promise<RestoreState> {
   const running = { runs: true, answers: true, serves: true, claims: [claimName(spec, last.first)], survivors: [] };
-  const first = await siteOf(cluster).firstFor(cluster.withSpec(spec), goal);
+  const first = await siteOf(cluster).firstFor(cluster.withSpec(spec), owedBy(last.restore, goal) ?? goal);
   return { restore: { token: goal, members: spec.hosts ? spec.replicas : 1 }, goal, first, ...running };
 }
 
-function cloneNotes(steps: PlanStep[], spec: EtcdSpec, { entries }: Ledger): string[] {
+function cloneNotes(steps: PlanStep[], spec: EtcdSpec, { entries, restoring }: Ledger): string[] {
   const { from, snapshot = "" } = spec.backup?.restore ?? {};
-  const isOwn = !from || !isOfOtherCluster(spec, from) || entries.some(({ saved }) => saved === withoutToken(snapshot));
+  const kept = [...entries.map(({ saved }) => saved), restoring && wayBackOf(restoring)];
+  const isOwn = !from || !isOfOtherCluster(spec, from) || kept.includes(withoutToken(snapshot));
   if (isOwn || !steps.some(({ kind }) => kind === "verify")) return [];
   return [
     `the snapshot is another cluster's, so its users and passwords are removed: only root and ${keyName("auth.users")} can sign in`,
@@ -78,13 +79,13 @@ function cloneNotes(steps: PlanStep[], spec: EtcdSpec, { entries }: Ledger): str
 }
 
 function notesFor({ restore, goal, first, answers, serves }: RestoreState, spec: EtcdSpec): string[] {
-  const { phase, members, saved } = restore;
+  const { phase, members } = restore;
   if (goal === undefined || members === 0 || (phase === "written" && serves)) return [];
   const from = isSnapshot(goal)
     ? `the data of the cluster is replaced by that of ${withoutToken(goal)}`
     : `the cluster continues with the data of ${withoutToken(goal)} alone`;
   const note = `${from}: once the members stop, clients fail until ${memberName(spec, first)} serves it`;
-  if (goal === saved) return [`${note}; this is the data from before the restore that was not completed`];
+  if (goal === wayBackOf(restore)) return [`${note}; this is the data from before the restore that was not completed`];
   if (phase !== undefined) return [note];
   if (!isSnapshot(goal)) return [`${note}; writes that only lost members had are lost`];
   if (!answers) return [`${note}; the current data is lost`];

@@ -1,7 +1,7 @@
 import { type EtcdSpec, isSnapshot, MAX_REPLICAS, recoveryClaimNames, withoutToken } from "../../../config";
 import { type Cluster, namedOrdinal, type Observation } from "../../cluster";
 import { claimName, claimNames } from "../../data";
-import type { Ledger, Restore } from "../../requests";
+import { type Ledger, owedBy, type Restore, wayBackOf } from "../../requests";
 import { firstOf, readSurvivors } from "./survivors";
 import type { Survivor } from "./target";
 import { siteOf } from "./target-of";
@@ -53,7 +53,8 @@ async function firstFor(cluster: Cluster, state: Omit<RestoreState, "first">): P
   if (goal === undefined || (restore.phase === "written" && goal === restore.token))
     return firstOf(cluster.spec, restore);
   const token = isProven(state, cluster.spec) || isOnlyStaged(state) ? restore.staged?.host : undefined;
-  return token === undefined ? siteOf(cluster).firstFor(cluster, goal) : namedOrdinal(cluster.spec, { token });
+  const source = owedBy(restore, goal) ?? goal;
+  return token === undefined ? siteOf(cluster).firstFor(cluster, source) : namedOrdinal(cluster.spec, { token });
 }
 
 /** Whether the goal's data has passed a test restore with the spec's etcd. */
@@ -108,11 +109,11 @@ function goalOf(
   { backup }: EtcdSpec,
   serves: boolean,
 ): string | undefined {
-  const { token, phase, saved, served } = restore;
+  const { token, phase, served } = restore;
   if (phase === undefined || phase === "stopped") return asked;
   const acceptsDataLoss = asked !== undefined && backup?.restore?.discard;
   if (phase === "written" && (serves || (served && !acceptsDataLoss))) return token;
-  return asked ?? (backup && saved) ?? token;
+  return asked ?? (backup && wayBackOf(restore)) ?? token;
 }
 
 /** Whether the test restore's volume holds the only copy of the data that a recovery asks for. */

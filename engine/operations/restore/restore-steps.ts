@@ -1,7 +1,7 @@
 import { type EtcdSpec, isSnapshot, memberName, memberNames, withoutToken } from "../../../config";
 import { claimName } from "../../data";
 import type { PlanStep, RestoreStep } from "../../plan";
-import type { Restore } from "../../requests";
+import { owedBy, type Restore } from "../../requests";
 import { isProven, type RestoreState } from "./restore-state";
 import { firstOf } from "./survivors";
 
@@ -37,6 +37,7 @@ function kindsOf(state: RestoreState, spec: EtcdSpec): Kind[] {
   if (phase === "written" && goal === token) return [...only(!serves, "start"), "delete-others"];
   const needsTrial = !isProven(state, spec);
   return [
+    ...only(owedBy(restore, goal) !== undefined, "save"),
     ...only(needsTrial, "verify"),
     ...only(needsTrial && membersOf("compare", state, spec).length > 0, "compare"),
     ...only(phase === undefined && isSnapshot(goal) && answers, "save"),

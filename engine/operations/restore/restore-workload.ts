@@ -1,5 +1,13 @@
 import { type EtcdSpec, memberName } from "../../../config";
-import { type KubeObject, OWNER, PLAIN, stageOf, TEMPLATE_HASH, TRUST_REVISION } from "../../../manifests";
+import {
+  type KubeObject,
+  OWNER,
+  PLAIN,
+  settlesMember,
+  stageOf,
+  TEMPLATE_HASH,
+  TRUST_REVISION,
+} from "../../../manifests";
 import { awaitSharedFields } from "../../checks";
 import {
   type Cluster,
@@ -7,14 +15,16 @@ import {
   type KubeCluster,
   type KubeObservation,
   type Observation,
+  readReplacement,
   templateStorage,
+  URGENT,
   watchingMemberProgress,
   withTemplateStorage,
   writeReplacement,
 } from "../../cluster";
-import { closeBootstrap, markVolumes } from "../../data";
+import { closeBootstrap, markVolumes, may } from "../../data";
 import { awaitStop, scaling, stopMember, tryStop } from "../../members";
-import { Failure, type LiveWorkload } from "../../ports";
+import { ANY_FAILURE, Failure, type LivePod, type LiveWorkload, tolerate } from "../../ports";
 import { offeredDefaults, renderStage, templateHash } from "../../restarts";
 import { RESTORE_MANAGER } from "../../upgrade";
 import { assertClaimsRetained } from "./claim-retention";
@@ -37,20 +47,39 @@ export async function scale(cluster: KubeCluster, wanted?: number): Promise<void
   await awaitSharedFields(cluster);
 }
 
-export async function stopMembers(cluster: KubeCluster): Promise<void> {
+/** Long enough for the leader to notice that its followers are gone. */
+export const HEAD_START_MS = 500;
+
+export async function stopMembers(cluster: KubeCluster, followers: LivePod[]): Promise<void> {
   await assertClaimsRetained(cluster);
+  // A pipeline may take hours to stop the rest.
+  const deletion = { group: "", resource: "pods", verb: "delete", namespace: cluster.spec.namespace };
+  const mayDelete = async (): Promise<boolean> => !(await requireWorkload(cluster)).declared && may(cluster, deletion);
+  if (followers.length > 0 && (await cluster.retry("the user's permissions", mayDelete))) {
+    // A failure only costs time.
+    await Promise.all(
+      followers.map((pod) => tryStop(cluster, { reason: "head-start", pod }).catch(tolerate(...ANY_FAILURE))),
+    );
+    await cluster.ports.clock.sleep(HEAD_START_MS);
+  }
   await scale(cluster, 0);
   await awaitNoPods(cluster);
 }
 
+/** The record of an interrupted replacement would make its member count, and the replacement resume. */
+export async function forgetReplacement({ ports }: Cluster, workload: LiveWorkload): Promise<void> {
+  if (readReplacement(workload).replacing) await writeReplacement(ports, workload, {});
+}
+
 /** `among`: the members to wait for. Default: all. */
 export function awaitNoPods(cluster: KubeCluster, among?: string[]): Promise<void> {
-  return cluster.wait("ETCD_DELETION_BLOCKED", "the members to stop", async () => {
+  const look = async (): Promise<{ done: undefined } | string> => {
     const names = (await cluster.allPods()).map(({ name }) => name).filter((name) => among?.includes(name) ?? true);
     if (names.length === 0) return { done: undefined };
     // Kubernetes keeps waiting for an unresponsive node, because it cannot know that the node is gone for good.
     return `pod ${names.join(", ")} is still there. If its node is gone for good: \`kubectl -n ${cluster.spec.namespace} delete pod ${names.join(" ")} --force\``;
-  });
+  };
+  return cluster.wait("ETCD_DELETION_BLOCKED", "the members to stop", look, URGENT);
 }
 
 /**
@@ -86,10 +115,14 @@ export async function startFirst(observation: KubeObservation, spec: EtcdSpec): 
   const cluster = observation.cluster.ofSize(1);
   const wanted = wantedWorkload(observation, spec, 1);
   await cluster.retry("the first member to be prepared", async () => {
-    // Clear the record of an interrupted replacement, or its member would still be counted.
-    await writeReplacement(cluster.ports, await requireWorkload(cluster), {});
-    await closeBootstrap(cluster);
-    await markVolumes(cluster);
+    const [workload, bootstrap] = await Promise.all([
+      requireWorkload(cluster),
+      cluster.platform.members.bootstrap!(spec),
+      markVolumes(cluster),
+    ]);
+    await forgetReplacement(cluster, workload);
+    // Settings that are closed for more members will do, and a pipeline would keep clients waiting for the change.
+    if (!settlesMember(spec, bootstrap, 0)) await closeBootstrap(cluster, { bootstrap });
   });
   await awaitStop(cluster, "the workload to have one pod", { reason: "restore", scaled: wanted, replicas: 1 });
   const look = async (): Promise<{ done: unknown } | string> => {
@@ -103,12 +136,10 @@ export async function startFirst(observation: KubeObservation, spec: EtcdSpec): 
     if (observedGeneration < generation) return "the workload's controller has not seen its latest change yet";
     return (await tryStop(cluster, { reason: "restore", pod })) || trouble;
   };
-  await cluster.wait(
-    "ETCD_RESTORE_INCOMPLETE",
-    `${memberName(spec, 0)} to serve the data`,
-    look,
-    watchingMemberProgress(cluster),
-  );
+  await cluster.wait("ETCD_RESTORE_INCOMPLETE", `${memberName(spec, 0)} to serve the data`, look, {
+    ...URGENT,
+    ...watchingMemberProgress(cluster),
+  });
 }
 
 /** Deletes the workload of a new cluster that has never had a pod. Pulumi creates it again; a pipeline's stays. */
@@ -122,9 +153,11 @@ export function deleteWorkload(cluster: KubeCluster): Promise<void> {
 /** Creates a PVC from the spec, because the volume claim template still has the original size. Returns its uid. */
 export function createClaim(cluster: KubeCluster, name: string): Promise<string> {
   return cluster.retry(`PersistentVolumeClaim ${name} to be created`, async () => {
-    const workload = await requireWorkload(cluster);
+    const [workload, made] = await Promise.all([
+      requireWorkload(cluster),
+      cluster.get("v1", "PersistentVolumeClaim", name),
+    ]);
     const { size, className = templateStorage(workload)?.className } = cluster.spec.storage;
-    const made = await cluster.get("v1", "PersistentVolumeClaim", name);
     const claim = made ?? (await cluster.ports.kube.create(claimFromTemplate(workload, name, { size, className })));
     return claim.metadata.uid!;
   });

@@ -12,7 +12,7 @@ import {
 } from "../../cluster";
 import { claimName } from "../../data";
 import { displayText, effectOf, type RestoreStep } from "../../plan";
-import { tolerate } from "../../ports";
+import { type LivePod, tolerate } from "../../ports";
 import {
   changeLedger,
   dataRequest,
@@ -25,6 +25,7 @@ import {
   requestText,
   type Staged,
   skipWarning,
+  wayBackOf,
   withCalledOff,
   withEntry,
   withUnsettled,
@@ -72,7 +73,7 @@ export class DataRestore implements Restoring {
   ) {
     this.cluster = observation.cluster.withSpec(spec);
     this.site = siteOf(this.cluster);
-    this.proof = new Proof(observation, spec, state, ledger);
+    this.proof = new Proof(observation, spec, state, this);
     this.clearance = new Clearance(this.site, this.cluster, this);
     this.restore = state.restore;
     this.staged = state.restore.staged;
@@ -82,7 +83,8 @@ export class DataRestore implements Restoring {
   async run(): Promise<void> {
     const { state, spec, journal } = this;
     refuse(restoreProblems(state, spec, this.ledger));
-    const { token, saved, phase } = this.restore;
+    const { token, phase } = this.restore;
+    const saved = wayBackOf(this.restore);
     // The deletions require the phase, and scaling removes it if it comes from `annotatedLedger`. So save it.
     if (phase !== undefined) await changeLedger(this.cluster, (ledger) => ledger);
     if (this.goal === saved && token !== saved)
@@ -100,7 +102,7 @@ export class DataRestore implements Restoring {
   private async perform({ kind, members = [] }: RestoreStep): Promise<string | undefined> {
     const { observation, spec } = this;
     if (kind === "verify") return this.verify();
-    if (kind === "save") return this.save();
+    if (kind === "save") return this.restore.phase === undefined ? this.save() : this.saveOwed();
     const actions: Record<typeof kind, () => Promise<void>> = {
       compare: () => this.proof.compare(members, this.staged!),
       stop: () => this.stop(),
@@ -134,6 +136,11 @@ export class DataRestore implements Restoring {
     return saved;
   }
 
+  private async saveOwed(): Promise<string | undefined> {
+    await this.clearance.saveOwed();
+    return this.restore.saved;
+  }
+
   /** The ledger must not call the copy verified while it is replaced. */
   async copyAgain(holds: Position): Promise<void> {
     const { claim } = this.staged!;
@@ -143,6 +150,7 @@ export class DataRestore implements Restoring {
 
   private async stop(): Promise<void> {
     const { cluster } = this.observation;
+    let followers: LivePod[] = [];
     if (this.restore.phase === undefined) {
       const pods = await cluster.retry("the members' pods", () => cluster.allPods());
       const publicStatus = await cluster.despiteOutage(() =>
@@ -150,13 +158,15 @@ export class DataRestore implements Restoring {
       );
       if (!isSnapshot(this.goal)) await this.proof.assertStillNeeded(this.staged!);
       const revision = highest(this.ledger.revision, ...publicStatus.map((each) => each?.revision));
+      if (publicStatus.some((each) => each?.leads))
+        followers = pods.filter((_, index) => publicStatus[index]?.leads === false);
       const blamed = this.state.survivors.flatMap(({ name, isCorrupt }) => (isCorrupt ? [name] : []));
       const corrupt = this.restore.corrupt ?? blamed;
       const image = membersImage(this.cluster, this.observation.workload);
       const stopped = { phase: "stopped", token: this.goal, staged: this.staged, image, corrupt } as const;
       await this.record(stopped, { revision: String(revision) });
     }
-    await this.site.stop(cluster);
+    await this.site.stop(cluster, followers);
   }
 
   /** If the data was saved, the members were healthy, so they are expected to answer. */
@@ -199,20 +209,24 @@ export class DataRestore implements Restoring {
   private async empty(): Promise<void> {
     const { cluster, spec, site, restore } = this;
     const first = this.staged?.host;
-    if (!this.isCleared) await this.clearance.forFirst(this.state.first, isPastReturn(restore) ? [this.first] : []);
+    const [cleared, others] = await this.clearance.forFirst(
+      this.state.first,
+      isPastReturn(restore) ? [this.first] : [],
+    );
     this.isCleared = true;
+    const emptied = { ...cleared, phase: "emptied", token: this.goal, staged: this.staged, served: undefined } as const;
     // An earlier attempt was restoring different data to another host.
     if (isPastReturn(restore) && restore.first !== first) {
-      await this.record({ phase: "emptied", token: this.goal, staged: this.staged, served: undefined });
+      await this.record(emptied, others);
       await site.deleteClaims(cluster, [claimName(spec, this.first)]);
     }
-    await this.record({ phase: "emptied", token: this.goal, staged: this.staged, served: undefined, first });
+    await this.record({ ...emptied, first }, others);
     await site.deleteClaims(cluster, [claimName(spec, this.first)]);
   }
 
   private async write(): Promise<void> {
     // The controller may have created a volume after the steps were planned.
-    await this.empty();
+    if (!this.isCleared) await this.empty();
     const own = this.staged!.revision;
     const revision = highest(this.ledger.revision, own) + REVISION_BUMP;
     await this.site.write(this.cluster, this.staged!, revision - BigInt(own));
@@ -246,7 +260,8 @@ export class DataRestore implements Restoring {
   }
 
   private get wayBack(): string | undefined {
-    const { saved, savedIn } = this.restore;
+    const { owed } = this.restore;
+    const [saved, savedIn] = [wayBackOf(this.restore), owed ? undefined : this.restore.savedIn];
     if (saved === undefined || saved === withoutToken(this.goal)) return undefined;
     const kept = savedIn === undefined ? "its snapshot" : `PersistentVolumeClaim ${savedIn}, which has its snapshot`;
     return `the data from before the restore is kept until you delete ${kept}. To return to it, set ${requestText(dataRequest(saved))}`;

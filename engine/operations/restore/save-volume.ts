@@ -41,7 +41,7 @@ async function save(
 function unschedulable(cluster: KubeCluster, name: string): Promise<true | undefined> {
   return cluster.wait("ETCD_SNAPSHOT_FAILED", `the pod of Job ${name} to be scheduled`, async () => {
     const job = await readJob(cluster, name);
-    const [pod] = job ? await ownPods(cluster, job) : [];
+    const [pod] = job ? ownPods(job) : [];
     const verdict = pod && isScheduled(pod);
     return verdict === undefined ? "the scheduler has not seen it yet" : { done: verdict ? undefined : true };
   });

@@ -1,6 +1,6 @@
 import { mostData } from "../../../config";
 import { type StoppedVolume, TRIAL_HOST } from "../../../manifests";
-import { CALL_DEADLINE_MS, type Cluster, overdue, timeFor } from "../../cluster";
+import { CALL_DEADLINE_MS, type Cluster, overdue, timeFor, URGENT } from "../../cluster";
 import { ANY_FAILURE, expected, isFailure, tolerate } from "../../ports";
 import type { Position } from "../../requests";
 import { Replay, stoppedAt } from "./replay";
@@ -28,7 +28,7 @@ const PATIENCE_MS = 20_000;
 
 const LOADING = "etcd has not applied its log yet";
 
-/** Starts an etcd on each of these volumes at once, and waits until it has applied its log. */
+/** Starts an etcd on each of these volumes at once, and waits until it has applied its log. It may still be ending. */
 export async function readStopped(
   site: RestoreTarget,
   cluster: Cluster,
@@ -37,9 +37,8 @@ export async function readStopped(
 ): Promise<Reading[]> {
   if (volumes.length === 0) return [];
   const reader = cluster.withSpec({ ...cluster.spec, image: options.image });
-  await site.endTrial(cluster);
-  await site.awaitStopped(cluster, volumes);
-  const readings = await new Readers(site, reader, volumes).run(options).finally(() => site.endTrial(cluster));
+  await Promise.all([site.endTrial(cluster), site.awaitStopped(cluster, volumes)]);
+  const readings = await new Readers(site, reader, volumes).run(options).finally(() => site.dismissReaders(cluster));
   // The database may be intact although the log is not.
   for (const reading of readings.filter(({ damage }) => damage !== undefined)) {
     const revision = await revisionOn(site, reader, { claim: reading.claim });
@@ -78,7 +77,7 @@ class Readers {
         ? { doing: "etcd is reading the stopped members' data", longestMs: timeFor(mostData(cluster.spec)) }
         : undefined;
     const late = await cluster
-      .wait("ETCD_RESTORE_FAILED", "the stopped members' data to be read", look, { work })
+      .wait("ETCD_RESTORE_FAILED", "the stopped members' data to be read", look, { ...URGENT, work })
       .catch(overdue);
     return volumes.map(
       (volume) => done.get(volume.name) ?? { ...volume, failure: reasons.get(volume.name) ?? late?.message ?? LOADING },
@@ -117,7 +116,7 @@ class Readers {
       const isDamaged = error instanceof UnusableData || state.exit.cause === "no-space";
       return isDamaged ? { damage: state.exit.reason } : { failure: state.exit.reason };
     }
-    const address = { namespace: spec.namespace, pod: state.pod, host: TRIAL_HOST };
+    const address = { namespace: spec.namespace, ...state, host: TRIAL_HOST };
     const status = await ports.etcd.publicStatus(address, CALL_DEADLINE_MS).catch(tolerate("no-answer"));
     const isRead = status && started.get(volume.name)!.isComplete(status, ports.clock.monotonic());
     return isRead ? { position: stoppedAt(status) } : LOADING;

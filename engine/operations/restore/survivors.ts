@@ -1,25 +1,24 @@
 import { type EtcdSpec, memberName } from "../../../config";
-import { blamedIn, type Cluster, namedOrdinal } from "../../cluster";
+import { blamedIn, type Cluster, early, namedOrdinal } from "../../cluster";
 import { claimName, hasNoData } from "../../data";
 import { type LivePod, type PublicStatus, tolerate } from "../../ports";
 import { isPastReturn, type Restore } from "../../requests";
 import type { RestoreTarget, Survivor } from "./target";
 
 export async function readSurvivors(site: RestoreTarget, cluster: Cluster, restore: Restore): Promise<Survivor[]> {
-  const pods = await cluster.allPods();
-  const survivors: Survivor[] = [];
-  for (let ordinal = 0; ordinal < restore.members; ordinal++) {
-    if (isPastReturn(restore) && ordinal === firstOf(cluster.spec, restore)) continue;
+  const pods = early(cluster.allPods());
+  const read = async (ordinal: number): Promise<Survivor[]> => {
+    if (isPastReturn(restore) && ordinal === firstOf(cluster.spec, restore)) return [];
     const claim = claimName(cluster.spec, ordinal);
-    const pod = pods.find((each) => each.ordinal === ordinal);
-    if (!(await site.hasVolume(cluster, claim))) continue;
+    if (!(await site.hasVolume(cluster, claim))) return [];
+    const pod = (await pods).find((each) => each.ordinal === ordinal);
     const publicStatus = pod && (await cluster.publicStatus(pod).catch(tolerate("no-answer")));
-    if (!publicStatus && hasNoData(pod)) continue;
+    if (!publicStatus && hasNoData(pod)) return [];
     const isCorrupt =
       pod !== undefined && publicStatus?.alarm !== undefined && (await isBlamed(cluster, pod, publicStatus));
-    survivors.push({ name: memberName(cluster.spec, ordinal), claim, publicStatus, isCorrupt });
-  }
-  return survivors;
+    return [{ name: memberName(cluster.spec, ordinal), claim, publicStatus, isCorrupt }];
+  };
+  return (await Promise.all(Array.from({ length: restore.members }, (_, ordinal) => read(ordinal)))).flat();
 }
 
 /** The ordinal of the member whose volume the restore has discarded. */

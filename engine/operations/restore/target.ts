@@ -1,7 +1,7 @@
 import type { CodedProblem, EtcdSpec, RuleAndFix } from "../../../config";
 import type { StoppedVolume, TrialSource } from "../../../manifests";
 import type { Cluster, Observation } from "../../cluster";
-import type { MemberAddress, Ports, ProgramExit, PublicStatus } from "../../ports";
+import type { LivePod, MemberAddress, PodAddress, Ports, ProgramExit, PublicStatus } from "../../ports";
 import type { Restore, Staged } from "../../requests";
 
 /** A member whose volume may still have data of the cluster. */
@@ -20,6 +20,9 @@ export interface Trial {
   /** Absent on Kubernetes. */
   host?: string;
 }
+
+/** The etcd of a test restore or a reader. With a uid, calls to it share a connection. */
+export type Process = Pick<PodAddress, "pod" | "uid">;
 
 export type Saved = { saved: string } & Pick<Restore, "savedIn">;
 
@@ -54,18 +57,24 @@ export interface RestoreTarget<P extends Ports = Ports> {
   startTrial(cluster: Cluster<P>, task: TrialTask): Promise<Trial>;
   /** Also ends all readers. */
   endTrial(cluster: Cluster<P>): Promise<void>;
+  /** Like `endTrial`, but their processes may still be ending. `deleteClaims` waits for them. */
+  dismissReaders(cluster: Cluster<P>): Promise<unknown>;
   /** Returns when no member runs on these volumes. */
   awaitStopped(cluster: Cluster<P>, volumes: StoppedVolume[]): Promise<void>;
   /** Starts an etcd that serves only metrics on a stopped member's volume. */
   startReader(cluster: Cluster<P>, volume: StoppedVolume): Promise<void>;
   /** The pod in which that etcd runs, how it has failed, or why it has not started. */
-  readerOf(cluster: Cluster<P>, volume: StoppedVolume): Promise<{ pod: string } | { exit: ProgramExit } | string>;
+  readerOf(cluster: Cluster<P>, volume: StoppedVolume): Promise<Process | { exit: ProgramExit } | string>;
   /** Stores the database on one of these volumes as a snapshot with this name. */
   save(cluster: Cluster<P>, sources: StoppedVolume[], name: string): Promise<Saved>;
   /** Creates an empty PVC for a test restore. */
   createClaim?(cluster: Cluster<P>, name: string): Promise<unknown>;
   deleteClaims(cluster: Cluster<P>, names: string[]): Promise<void>;
-  stop(cluster: Cluster<P>): Promise<void>;
+  /**
+   * A leader that stops tries to hand over, and waits 7 s if its successor stops at the same moment. So `followers` stop
+   * first, where that is possible.
+   */
+  stop(cluster: Cluster<P>, followers: LivePod[]): Promise<void>;
   /** Writes the data to the first member's volume, and raises its revision by `bump`. */
   write(cluster: Cluster<P>, staged: Staged, bump: bigint): Promise<void>;
   /** Starts the first member and waits until it serves. Its data lists no other member. */

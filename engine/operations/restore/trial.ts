@@ -4,7 +4,7 @@ import { CALL_DEADLINE_MS, type Cluster, FatalError, ROOT } from "../../cluster"
 import type { MemberAddress } from "../../ports";
 import { TemporaryCa } from "../../x509";
 import type { Exit } from "../snapshot";
-import type { RestoreTarget, Trial, TrialTask } from "./target";
+import type { Process, RestoreTarget, Trial, TrialTask } from "./target";
 
 /** etcd itself has rejected the data. Other failures of a test restore say nothing about the data. */
 export class UnusableData extends FatalError {
@@ -44,8 +44,8 @@ export async function trialClient({ ports, spec }: Cluster): Promise<TrialClient
   return { ca: ca.certificate, root: await ca.issue({ commonName: ROOT, dnsNames: [], ipAddresses: [], privateKey }) };
 }
 
-export async function meetTrial({ ports, spec }: Cluster, name: string, { root }: TrialClient): Promise<Trial> {
-  const pod = { namespace: spec.namespace, pod: name, host: TRIAL_HOST };
+export async function meetTrial({ ports, spec }: Cluster, process: Process, { root }: TrialClient): Promise<Trial> {
+  const pod = { namespace: spec.namespace, ...process, host: TRIAL_HOST };
   // The served certificate can be trusted, because the API server or the SSH host key authenticates the other end.
   const caBundle = await ports.etcd.servedCertificate(pod, CLIENT_PORT, undefined, CALL_DEADLINE_MS);
   const address: MemberAddress = { ...pod, scheme: "https", credentials: { caBundle, ...root } };

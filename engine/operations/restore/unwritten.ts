@@ -19,6 +19,7 @@ export async function deleteUnwritten(cluster: KubeCluster, claims: KubeObject[]
   const bound = found.filter(({ claim }) => !isUnbound(claim) && !claim.metadata.deletionTimestamp);
   const volumes = bound.map(({ ordinal }) => volumeOf(cluster, ordinal));
   const readings = await readStopped(ON_KUBERNETES, cluster, volumes, { image: cluster.spec.image });
+  await ON_KUBERNETES.endTrial(cluster);
   const used = readings.find(({ position, damage }) => position ?? damage);
   if (used) {
     await scale(cluster, members);

@@ -2,9 +2,9 @@ import type { Action, Update } from "../../action";
 import type { PlanStep } from "../../plan";
 import { hasSnapshot, takeSnapshot } from "./take";
 
-export { awaitJob, HeldUp, readJob, removeJob, runJob } from "./job";
+export { awaitJob, HeldUp, removeJob, runJob, tryRemoveJobs } from "./job";
 export { failureOf } from "./job-outcome";
-export { type Exit, holdUp, isRunning, isScheduled, lastExit, ownPods } from "./job-pods";
+export { type Exit, holdUp, isRunning, isScheduled, type LiveJob, lastExit, ownPods, readJob } from "./job-pods";
 export { keepData, keptName } from "./take";
 
 const STEP: PlanStep = { kind: "take-snapshot" };

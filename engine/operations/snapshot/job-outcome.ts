@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../../manifests";
 import type { KubeCluster } from "../../cluster";
-import { endsBesideSidecars } from "./job-pods";
+import { endsOf, type LiveJob } from "./job-pods";
 
 /** Annotates a Job that a sidecar kept from completing with the time when its own containers succeeded (RFC 3339). */
 const FINISHED_AT = "pulumi-etcd/finished-at";
@@ -12,15 +12,16 @@ interface JobStatus {
 
 /** `lingers`: its work is done, but its pod may still run. */
 export type Outcome =
-  { is: "running" } | { is: "done"; at: string | undefined; lingers?: true } | { is: "failed"; reason: string };
+  { is: "running" } | { is: "done"; at: string | undefined; lingers?: boolean } | { is: "failed"; reason: string };
 
 /** Evaluates a Job by its own containers only. A sidecar injected by a mesh may run forever, or fail. */
-export async function outcomeOf(cluster: KubeCluster, job: KubeObject): Promise<Outcome> {
+export function outcomeOf(live: LiveJob): Outcome {
+  const { job } = live;
   const noted = job.metadata.annotations?.[FINISHED_AT];
   if (noted || conditionOf(job, "Complete")) return { is: "done", at: noted ?? statusOf(job).completionTime };
-  const ends = await endsBesideSidecars(cluster, job);
+  const ends = endsOf(live);
   const success = ends.find(({ hasSucceeded }) => hasSucceeded);
-  if (success) return { is: "done", at: success.at, lingers: true };
+  if (success) return { is: "done", at: success.at, lingers: success.hasSidecars };
   // Kubernetes starts the next attempt only when the whole pod has ended.
   const reason = ends.some(({ stillRuns }) => stillRuns) ? "its container has failed" : failureOf(job);
   return reason === undefined ? { is: "running" } : { is: "failed", reason };

@@ -24,39 +24,55 @@ export interface Exit extends ProgramExit {
   container: string;
 }
 
-export function podsOfJob({ ports, spec }: KubeCluster, job: string): Promise<Listed[]> {
-  return ports.kube.list("v1", "Pod", spec.namespace, `job-name=${job}`);
+export interface LiveJob {
+  job: KubeObject;
+  /** These may include the pods of a deleted Job with the same name. */
+  pods: Listed[];
+}
+
+export function readJobAndPods(cluster: KubeCluster, name: string): Promise<[KubeObject | undefined, Listed[]]> {
+  const { ports, spec } = cluster;
+  return Promise.all([
+    cluster.get("batch/v1", "Job", name),
+    ports.kube.list("v1", "Pod", spec.namespace, `job-name=${name}`),
+  ]);
+}
+
+export async function readJob(cluster: KubeCluster, name: string): Promise<LiveJob | undefined> {
+  const [job, pods] = await readJobAndPods(cluster, name);
+  return job && { job, pods };
 }
 
 /** The pods of a Job, without the statuses of containers that admission has injected. */
-export async function ownPods(cluster: KubeCluster, job: KubeObject): Promise<Listed[]> {
-  const own = (all: ContainerStatus[] = []): ContainerStatus[] => all.filter((each) => isOwn(job, each));
-  return (await attemptsOf(cluster, job)).map((pod) => {
+export function ownPods(live: LiveJob): Listed[] {
+  const own = (all: ContainerStatus[] = []): ContainerStatus[] => all.filter((each) => isOwn(live.job, each));
+  return attemptsOf(live).map((pod) => {
     const { initContainerStatuses: init, containerStatuses: main, ...rest } = statusOf(pod);
     return { ...pod, status: { ...rest, initContainerStatuses: own(init), containerStatuses: own(main) } };
   });
 }
 
-/** How a Job's own containers have ended in a pod that also has sidecars. */
+/** How a Job's own containers have ended. Kubernetes takes seconds longer to say so in the Job's status. */
 export interface End {
   hasSucceeded: boolean;
   at: string | undefined;
+  hasSidecars: boolean;
   stillRuns: boolean;
 }
 
-export async function endsBesideSidecars(cluster: KubeCluster, job: KubeObject): Promise<End[]> {
-  return (await attemptsOf(cluster, job)).flatMap((pod) => {
+export function endsOf(live: LiveJob): End[] {
+  return attemptsOf(live).flatMap((pod) => {
     const { containerStatuses: all = [] } = statusOf(pod);
-    const ends = all.filter((each) => isOwn(job, each)).map(({ state }) => state?.terminated);
-    if (ends.length === 0 || ends.length === all.length || ends.includes(undefined)) return [];
+    const ends = all.filter((each) => isOwn(live.job, each)).map(({ state }) => state?.terminated);
+    if (ends.length === 0 || ends.includes(undefined)) return [];
     const stillRuns = !pod.metadata.deletionTimestamp && all.some(({ state }) => !state?.terminated);
-    return [{ hasSucceeded: ends.every((end) => end?.exitCode === 0), at: ends[0]?.finishedAt, stillRuns }];
+    const hasSucceeded = ends.every((end) => end?.exitCode === 0);
+    return [{ hasSucceeded, at: ends[0]?.finishedAt, hasSidecars: ends.length < all.length, stillRuns }];
   });
 }
 
-/** Filters by owner, because the pods of a deleted Job with the same name may still exist. */
-async function attemptsOf(cluster: KubeCluster, { metadata: { name, uid } }: KubeObject): Promise<Listed[]> {
-  const pods = await podsOfJob(cluster, name);
+function attemptsOf({ job, pods }: LiveJob): Listed[] {
+  const { uid } = job.metadata;
   return pods.filter(
     ({ metadata }) => (metadata as { ownerReferences?: { uid: string }[] }).ownerReferences?.[0]?.uid === uid,
   );
@@ -97,9 +113,7 @@ export function lastExit(pods: Listed[]): Exit | undefined {
 }
 
 /** Why a Job is stuck, according to Kubernetes; undefined if no reason is given, or the user may not read Events. */
-export async function holdUp(cluster: KubeCluster, job: KubeObject): Promise<ApiRejection | undefined> {
-  const { ports, spec } = cluster;
-  const pods = await podsOfJob(cluster, job.metadata.name);
+export async function holdUp({ ports, spec }: KubeCluster, { job, pods }: LiveJob): Promise<ApiRejection | undefined> {
   const conditions = pods.flatMap((pod) => statusOf(pod).conditions ?? []);
   const unscheduled = conditions.find(({ type, status }) => type === "PodScheduled" && status === "False");
   const waiting = pods.flatMap(containersOf).find(({ state }) => state?.waiting?.message);

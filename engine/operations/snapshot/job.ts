@@ -1,9 +1,18 @@
 import { type EtcdSpec, keyName } from "../../../config";
-import { type KubeObject, SNAPSHOT_FOR } from "../../../manifests";
-import { DeadlineError, dataSize, FatalError, type KubeCluster, timeFor, type Work } from "../../cluster";
+import { SNAPSHOT_FOR } from "../../../manifests";
+import { DeadlineError, dataSize, FatalError, type KubeCluster, timeFor, URGENT, type Work } from "../../cluster";
 import { ANY_FAILURE, type ApiRejection, tolerate } from "../../ports";
 import { endSidecars, type Outcome, outcomeOf } from "./job-outcome";
-import { hasReadyContainer, holdUp, lastExit, ownPods, podsOfJob, runningContainer } from "./job-pods";
+import {
+  hasReadyContainer,
+  holdUp,
+  type LiveJob,
+  lastExit,
+  ownPods,
+  readJob,
+  readJobAndPods,
+  runningContainer,
+} from "./job-pods";
 
 interface JobResult {
   /** Identifies the task and the update that it belongs to. */
@@ -39,30 +48,29 @@ export class HeldUp extends DeadlineError {
 /** Whether a Job has done its work, possibly in an earlier update that was interrupted. */
 export async function isDone(cluster: KubeCluster, job: JobResult & Pick<SnapshotJob, "name">): Promise<boolean> {
   const live = await readJob(cluster, job.name);
-  const result = live && (await resultOf(cluster, live, job));
+  const result = live && resultOf(cluster, live, job);
   return result?.is === "done" && !result.lingers;
 }
 
 /** Starts a Job, unless an interrupted update already has, and waits for it to finish. Throws if it fails. */
 export async function runJob(cluster: KubeCluster, job: SnapshotJob): Promise<void> {
-  await cluster.retry(job.what, async () => {
-    const left = await readJob(cluster, job.name);
-    const result = left && (await resultOf(cluster, left, job));
-    // Delete a Job left by another update or by a failed attempt.
-    if (left && (!result || result.is === "failed")) await deleteJob(cluster, job.name);
-  });
+  let isFirstLook = true;
   await awaitJob(cluster, job.name, job.what, async () => {
     const live = await readJob(cluster, job.name);
+    const result = live && resultOf(cluster, live, job);
+    // A Job that another update or a failed attempt has left.
+    const isLeft = isFirstLook && live && (!result || result.is === "failed");
+    if (isLeft) await deleteJob(cluster, job.name);
+    isFirstLook = false;
     if (!live) await job.start();
-    const result = live && (await resultOf(cluster, live, job));
-    if (!live || !result || live.metadata.deletionTimestamp) return "its Job has not started yet";
-    if (result.is === "running") {
-      const isReady = job.untilReady && (await ownPods(cluster, live)).some(hasReadyContainer);
-      return isReady ? { done: undefined } : notFinished(cluster.spec, job);
-    }
+    if (isLeft || !live || !result || live.job.metadata.deletionTimestamp) return "its Job has not started yet";
+    if (result.is === "running")
+      return job.untilReady && ownPods(live).some(hasReadyContainer)
+        ? { done: undefined }
+        : notFinished(cluster.spec, job);
     if (result.is === "failed")
-      throw new FatalError("ETCD_SNAPSHOT_FAILED", await failure(cluster, job, result.reason));
-    if (result.lingers) await endSidecars(cluster, live, result.at);
+      throw new FatalError("ETCD_SNAPSHOT_FAILED", failure(cluster.spec, job, lastExit(live.pods) ?? result));
+    if (result.lingers) await endSidecars(cluster, live.job, result.at);
     return { done: undefined };
   });
 }
@@ -80,7 +88,7 @@ export async function awaitJob<T>(
 ): Promise<T> {
   const work = async (): Promise<Work | undefined> => {
     const job = await readJob(cluster, name);
-    const container = job && runningContainer(await ownPods(cluster, job));
+    const container = job && runningContainer(ownPods(job));
     if (container === undefined) return undefined;
     return {
       doing: `${what}: the ${container} container is running`,
@@ -88,7 +96,7 @@ export async function awaitJob<T>(
     };
   };
   try {
-    return await cluster.wait("ETCD_SNAPSHOT_FAILED", what, look, { work });
+    return await cluster.wait("ETCD_SNAPSHOT_FAILED", what, look, { ...URGENT, work });
   } catch (error) {
     const job =
       error instanceof DeadlineError ? await readJob(cluster, name).catch(tolerate(...ANY_FAILURE)) : undefined;
@@ -99,17 +107,19 @@ export async function awaitJob<T>(
 
 /** Deletes Jobs and waits until their pods are gone, because they hold on to their volumes. */
 export function removeJob(cluster: KubeCluster, ...names: string[]): Promise<void> {
-  return cluster.wait("ETCD_DELETION_BLOCKED", `Job ${names[0]} to be deleted`, async () => {
-    const jobs = await Promise.all(names.map((name) => readJob(cluster, name)));
-    for (const job of jobs) if (job) await deleteJob(cluster, job.metadata.name);
-    const [pod] = (await Promise.all(names.map((name) => podsOfJob(cluster, name)))).flat();
-    if (!pod) return { done: undefined };
-    return `its pod is still there. If its node is gone for good: \`kubectl -n ${cluster.spec.namespace} delete pod ${pod.metadata.name} --force\``;
-  });
+  const look = async (): Promise<{ done: undefined } | string> =>
+    (await tryRemoveJobs(cluster, names)) ?? { done: undefined };
+  return cluster.wait("ETCD_DELETION_BLOCKED", `Job ${names[0]} to be deleted`, look);
 }
 
-export function readJob(cluster: KubeCluster, name: string): Promise<KubeObject | undefined> {
-  return cluster.get("batch/v1", "Job", name);
+/** Deletes those of the Jobs that exist. Returns what is not known to be gone yet. */
+export async function tryRemoveJobs(cluster: KubeCluster, names: string[]): Promise<string | undefined> {
+  const found = await Promise.all(names.map((name) => readJobAndPods(cluster, name)));
+  const jobs = found.flatMap(([job]) => job?.metadata.name ?? []);
+  await Promise.all(jobs.map((name) => deleteJob(cluster, name)));
+  const [pod] = found.flatMap(([, pods]) => pods);
+  if (!pod) return jobs[0] && `Job ${jobs[0]} is still there`;
+  return `the pod of a Job is still there. If its node is gone for good: \`kubectl -n ${cluster.spec.namespace} delete pod ${pod.metadata.name} --force\``;
 }
 
 async function deleteJob({ ports, spec }: KubeCluster, name: string): Promise<void> {
@@ -117,14 +127,10 @@ async function deleteJob({ ports, spec }: KubeCluster, name: string): Promise<vo
 }
 
 /** The outcome of a Job; undefined if it belongs to another update, or its result is too old. */
-async function resultOf(
-  cluster: KubeCluster,
-  live: KubeObject,
-  { id, freshMs = Infinity }: JobResult,
-): Promise<Outcome | undefined> {
-  if (live.metadata.annotations?.[SNAPSHOT_FOR] !== id) return undefined;
-  const outcome = await outcomeOf(cluster, live);
-  const age = outcome.is === "done" && outcome.at ? cluster.ports.clock.now() - Date.parse(outcome.at) : 0;
+function resultOf({ ports }: KubeCluster, live: LiveJob, { id, freshMs = Infinity }: JobResult): Outcome | undefined {
+  if (live.job.metadata.annotations?.[SNAPSHOT_FOR] !== id) return undefined;
+  const outcome = outcomeOf(live);
+  const age = outcome.is === "done" && outcome.at ? ports.clock.now() - Date.parse(outcome.at) : 0;
   return age <= freshMs ? outcome : undefined;
 }
 
@@ -134,14 +140,12 @@ function notFinished({ namespace }: EtcdSpec, { name, advice }: SnapshotJob): st
   return `${fact}. \`kubectl -n ${namespace} describe pods -l job-name=${name}\` shows why. If the database is large, raise ${keyName("rollout.stepTimeout")}`;
 }
 
-async function failure(
-  cluster: KubeCluster,
+function failure(
+  { namespace }: EtcdSpec,
   { name, what, consequence, advice }: SnapshotJob,
-  reason: string,
-): Promise<string> {
-  const { namespace } = cluster.spec;
-  const said = lastExit(await podsOfJob(cluster, name))?.reason ?? reason;
-  const fact = `${what} has failed, so ${consequence}: ${said}`;
+  { reason }: { reason: string },
+): string {
+  const fact = `${what} has failed, so ${consequence}: ${reason}`;
   if (advice === undefined) return fact;
   return `${fact}. \`kubectl -n ${namespace} logs job/${name} --all-containers\` shows more. ${advice}`;
 }

@@ -20,6 +20,7 @@ import {
 import { PHASES, WAITS } from "../phases";
 import { DISTANCES_MS, DNS_CACHE_SECONDS, HANDOVER_MS, PROXY_SYNC_SECONDS, USERS_ROUND_TRIP_MS } from "../settings";
 import { LEAK } from "./goals";
+import { isOperation, operationsTable, WAYS } from "./operations";
 import { type Harm, median, merge, missedGoals, type Result, type TimeRow } from "./results";
 
 export const FILES = { data: "docs/reports/speed.json", page: "docs/reports/speed.md", readme: "README.md" };
@@ -54,11 +55,13 @@ export function withFigures(readme: string, results: Result[]): string {
 }
 
 export function page(results: Result[]): string {
-  const quiet = results.filter((row) => "samplesMs" in row).filter(({ load, phases }) => !load && !phases);
+  const quiet = results
+    .filter((row) => "samplesMs" in row)
+    .filter((row) => !row.load && !row.phases && !isOperation(row));
   const isRotation = ({ what }: Result): boolean => what.startsWith("rotat");
   const isCommand = ({ what }: Result): boolean => Object.values(GITOPS).some((title) => what.startsWith(title));
   const isLeak = ({ what }: Result): boolean => what.startsWith(LEAK);
-  const missed = results.filter((row) => "samplesMs" in row).flatMap(missedGoals);
+  const missed = results.filter((row) => "samplesMs" in row && !isOperation(row)).flatMap(missedGoals);
   const rolled = results
     .filter((row) => "outcome" in row)
     .map(({ what, outcome, harm }) => [what, outcome, ...harmCells(harm)]);
@@ -66,6 +69,7 @@ export function page(results: Result[]): string {
     "# Speed",
     "[The data](speed.json) has the commit and the runs of each row. Compare times only within a table.",
     tlsChanges(results),
+    operations(results),
     waits(results),
     cacheCost(results),
     busyClients(results),
@@ -143,6 +147,24 @@ function tlsChanges(results: Result[]): string | undefined {
   const rows = named(results, ...ALL_CHANGES);
   if (rows.length === 0) return undefined;
   return paragraphs("## TLS changes", conditions(rows), table(LOADED, rows.map(loadedCells)), origin(rows));
+}
+
+function operations(results: Result[]): string | undefined {
+  const rows = results.filter((row) => "samplesMs" in row).filter(isOperation);
+  if (rows.length === 0) return undefined;
+  const runs = Object.values(WAYS).flatMap((way) => {
+    const most = Math.max(0, ...rows.filter(({ what }) => what.includes(`${way},`)).map((row) => row.samplesMs.length));
+    return most > 0 ? `${most} for ${way}` : [];
+  });
+  const [before, after] = readFileSync(join(__dirname, "operations.txt"), "utf8").trim().split("\n\nTABLE\n\n");
+  const medians = `Times with little data are medians, and the number of runs is ${new Intl.ListFormat("en-GB").format(runs)}. The others are single runs.`;
+  return paragraphs(
+    "## Other operations",
+    before,
+    table(...operationsTable(rows)),
+    `${medians}\n${origin(rows)}`,
+    after,
+  );
 }
 
 function waits(results: Result[]): string | undefined {

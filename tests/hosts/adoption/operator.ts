@@ -20,7 +20,7 @@ export class Operator {
   private readonly env: NodeJS.ProcessEnv;
 
   /** The program knows only the machines. */
-  constructor(private readonly installed: Installed) {
+  constructor(private readonly installed: Pick<Installed, "machines" | "pki">) {
     const hosts = installed.machines.map(({ name, address, access: { privateKeyFile, hostKey } }) => ({
       name,
       address,

@@ -1,4 +1,4 @@
-import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, execFile, execFileSync, spawn, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import {
   chmodSync,
@@ -13,6 +13,7 @@ import {
 import { createConnection } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
+import { promisify } from "node:util";
 import type { HostAccess } from "../../../config/types";
 import { eventually, findEtcd, kill } from "../../integration/adapters/etcd/etcd-process";
 import { keyPair } from "../ssh/test-host";
@@ -154,8 +155,17 @@ export class Machine {
 
   /** Runs a command as root on the machine and returns its output. */
   inside(command: string): string {
-    const enter = ["--all", "--target", this.#systemd(), "sh", "-c", command];
-    return execFileSync("nsenter", enter, { encoding: "utf8", maxBuffer: 2 ** 26, stdio: ["ignore", "pipe", "pipe"] });
+    const options = { encoding: "utf8", maxBuffer: 2 ** 26, stdio: ["ignore", "pipe", "pipe"] };
+    return execFileSync("nsenter", this.#entering(command), options);
+  }
+
+  /** Like `inside`, but other work goes on meanwhile. */
+  async insideAsync(command: string): Promise<string> {
+    return (await promisify(execFile)("nsenter", this.#entering(command))).stdout;
+  }
+
+  #entering(command: string): string[] {
+    return ["--all", "--target", this.#systemd(), "sh", "-c", command];
   }
 
   /** Waits until a service has ended with an error, and systemd waits before it starts it again. */

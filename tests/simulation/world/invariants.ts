@@ -101,6 +101,8 @@ export class Invariants {
   evicting(name: string): void {
     const { raft } = this.world;
     this.noteAvailability();
+    const isFollower = raft.leader !== undefined && raft.leader.name !== name;
+    if (this.ledger().restoring?.phase === "stopped" && isFollower) return;
     this.evictions.push(name);
     const { workload } = this.world;
     const isSeen = workload?.edited && this.world.now() - workload.editedAt > UNSEEN_MS;

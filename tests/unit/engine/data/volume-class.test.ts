@@ -24,10 +24,9 @@ test.each([
   expect(isUnwanted(claimOf("fast", size, { status: { phase } }), wanted, wanted)).toBe(unwanted);
 });
 
-test("a claim that is gone is missing only if the update has to make it", async () => {
-  const cluster = { spec: plainSpec(), get: async () => undefined };
-  expect(await volumeState(cluster, 0, { storage: { size: "8Gi" } })).toBe("missing");
-  expect(await volumeState(cluster, 0, {})).toBe("new");
+test("a claim that is gone is missing only if the update has to make it", () => {
+  expect(volumeState(undefined, { storage: { size: "8Gi" } })).toBe("missing");
+  expect(volumeState(undefined, {})).toBe("new");
 });
 
 test.each([

@@ -63,6 +63,14 @@ test.each([
   expect(await isDone(cluster, job)).toBe(false);
 });
 
+test("a Job is done as soon as its container has succeeded, and is not suspended", async () => {
+  const alone = pod(ended(0), RUNNING);
+  alone.status.containerStatuses.shift();
+  const { cluster, job, live } = meshed(alone);
+  await runJob(cluster, job);
+  expect([await isDone(cluster, job), live.spec.suspend]).toEqual([true, undefined]);
+});
+
 test("a failure beside a sidecar is reported at once, and the next update tries again", async () => {
   const { cluster, job, state } = meshed(pod(ended(1), RUNNING));
   await expect(runJob(cluster, job)).rejects.toThrow("the work has failed");
@@ -81,9 +89,12 @@ test.each([
   expect(state.now).toBeLessThan(130_000);
 });
 
-test("a trial neither starts nor fails by its sidecar", async () => {
-  const { cluster, live } = meshed(pod({ waiting: {} }, RUNNING), pod({ waiting: {} }, ended(1)));
-  const pods = await ownPods(cluster, live);
+test("a trial neither starts nor fails by its sidecar", () => {
+  const { live } = meshed();
+  const pods = ownPods({
+    job: live,
+    pods: [pod({ waiting: {} }, RUNNING), pod({ waiting: {} }, ended(1))].map(listed),
+  });
   expect(pods.map(isRunning)).toEqual([false, false]);
   expect(lastExit(pods)).toBeUndefined();
 });

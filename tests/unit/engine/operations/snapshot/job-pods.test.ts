@@ -29,7 +29,8 @@ test.each([
   [{}, [warning("job", "quota"), warning("pod", "cannot mount"), warning("other", "not ours")], "cannot mount"],
   [{}, [warning("pod", "pulled", "Normal")], undefined],
 ])("what holds a Job up: %#", async (status, events, text) => {
-  const list = async (_, kind) => (kind === "Pod" ? [{ metadata: { uid: "pod" }, status }] : events.map(listed));
+  const list = async () => events.map(listed);
+  const live = { job: { metadata: { name: "db-backup", uid: "job" } }, pods: [{ metadata: { uid: "pod" }, status }] };
   const cluster = { spec: { namespace: "data" }, ports: { kube: { list } } };
-  expect((await holdUp(cluster, { metadata: { name: "db-backup", uid: "job" } }))?.text).toBe(text);
+  expect((await holdUp(cluster, live))?.text).toBe(text);
 });

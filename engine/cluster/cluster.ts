@@ -202,7 +202,7 @@ export class Cluster<P extends Ports = Ports> {
 
   /** Starts reading the credentials, which saves a round trip if the members turn out to need them. */
   prefetchCredentials(): void {
-    if (this.tls && isOnKubernetes(this)) void early(this.loadCredentials());
+    if (this.tls) void early(this.loadCredentials());
   }
 
   /** This cluster, or `other` if it has already started reading the same credentials. */

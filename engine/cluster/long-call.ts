@@ -14,8 +14,11 @@ export async function untilAnswered<T>(cluster: Cluster, call: Promise<T>, doing
     }),
   );
   while (isOpen) {
-    await cluster.platform.keepAlive().catch(tolerate(...ANY_FAILURE));
-    await clock.sleep(250);
+    const pause = cluster.platform
+      .keepAlive()
+      .catch(tolerate(...ANY_FAILURE))
+      .then(() => (isOpen ? clock.sleep(250) : undefined));
+    await Promise.race([pause, ended]);
     const seconds = 10 * Math.floor((clock.monotonic() - start) / 10_000);
     if (doing && seconds > shown) report.progress?.(`${doing} (${seconds} s)`);
     shown = seconds;

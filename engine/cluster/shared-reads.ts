@@ -1,34 +1,45 @@
 import type { KubeObject } from "../../manifests";
-import { type ApplyOptions, type KubePorts, PLAIN_READS, type Ports, type SharedReads } from "../ports";
+import { type ApplyOptions, PLAIN_READS, type Ports, type SharedReads } from "../ports";
 import { early } from "./wait";
 
 /** As long as the verdict of a health check stays valid. */
 const SHARED_MS = 2000;
 
-const SHARED: Record<"kube" | "etcd", readonly PropertyKey[]> = {
+type PortName = keyof typeof PLAIN_READS;
+
+const SHARED: Partial<Record<PortName, readonly PropertyKey[]>> = {
   kube: ["get", "list", "pods", "workload", "configMapData", "secretMaterial", "issuer"],
   etcd: ["versions"],
+  members: ["pods", "workload"],
+  certificates: ["leaf", "leafOnAll", "bundle"],
+  hosts: ["survey", "lostFolders"],
+  ledger: ["read"],
+  lock: ["read"],
+  revocations: ["read", "lists"],
 };
 
 /**
  * Lets the decisions between two changes of an update share their reads, so that these can be sent together instead of
  * one after another. Every change and every pause discards the answers, and no failure is shared.
  */
-export function sharingReads(ports: KubePorts): KubePorts {
+export function sharingReads<P extends Ports>(ports: P): P {
   const reads = new Answers(ports.clock);
   const sleep = (ms: number): Promise<void> => ports.clock.sleep(ms).finally(() => reads.forget());
   const clock = intercepted(ports.clock, (name, call) => (name === "sleep" ? sleep : call));
-  const sharing = <Name extends "kube" | "etcd">(port: Name): KubePorts[Name] =>
-    intercepted(ports[port], (name, call) => (...args: unknown[]) => {
+  const sharing = (port: PortName, own: object): object =>
+    intercepted(own, (name, call) => (...args: unknown[]) => {
       const ask = (): Promise<unknown> => call(...args) as Promise<unknown>;
-      if (SHARED[port].includes(name)) return reads.recall([name, ...args], ask);
+      if (SHARED[port]?.includes(name)) return reads.recall([port, name, ...args], ask);
       const inert = inertObject(args);
       if (inert) return ask().finally(() => reads.forgetObject(inert));
       const isRead = (PLAIN_READS[port] as readonly PropertyKey[]).includes(name) || isDryRun(args);
       // A watch is a pause, too.
       return isRead && name !== "nextPodChange" ? ask() : reads.unshared(() => ask().finally(() => reads.forget()));
     });
-  return { ...ports, kube: sharing("kube"), etcd: sharing("etcd"), clock, reads };
+  const shared = Object.entries(ports).flatMap(([name, own]) =>
+    name in PLAIN_READS ? [[name, sharing(name as PortName, own)]] : [],
+  );
+  return { ...ports, ...Object.fromEntries(shared), clock, reads };
 }
 
 /** Runs `work` with reads of its own. Use it for every proof that a member may stop or that something may be deleted. */

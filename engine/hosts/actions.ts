@@ -71,6 +71,7 @@ export const EARLY_STEP: PlanStep = { kind: "install-certificate", mayRestart: t
 
 /** Makes the stack the owner of the hosts. */
 export const takeOwnership: Action<HostsWork> = {
+  sharesReads: true,
   readOnly: "skip",
   plan: async (_, { request, presence }) => ({ steps: adoptionSteps(request, presence.facts), kind: "none" }),
 
@@ -85,6 +86,7 @@ export const takeOwnership: Action<HostsWork> = {
  * result is the kind of the update.
  */
 export const install: Action<HostsWork, OperationKind | undefined> = {
+  sharesReads: true,
   readOnly: "skip",
 
   async plan(_, { cluster, presence, isEarly }) {
@@ -128,6 +130,7 @@ export const install: Action<HostsWork, OperationKind | undefined> = {
 
 /** Writes the certificates that have changed. The result is whether there were any. */
 export const handOverLeaves: Action<HostsWork, boolean> = {
+  sharesReads: true,
   readOnly: "plan",
 
   async plan(_, { cluster, request, provisioned }) {
@@ -143,6 +146,7 @@ export const handOverLeaves: Action<HostsWork, boolean> = {
 
 /** Removes unused files, and closes the bootstrap settings of members that have started or are about to. */
 export const close: Action<HostsWork> = {
+  sharesReads: true,
   readOnly: "skip",
   plan: async ({ cluster }, { presence }) => ({ steps: closeSteps(cluster.spec, presence) }),
 

@@ -36,8 +36,7 @@ interface Remarks {
  */
 export async function checkHosts(ports: HostsPorts, request: HostsRequest, isEarly = false): Promise<Remarks> {
   const { spec } = request;
-  const occupied = await ports.hosts.occupied();
-  const found = await ports.hosts.adoption();
+  const [occupied, found] = await Promise.all([ports.hosts.occupied(), ports.hosts.adoption()]);
   if (!found) {
     refuse(occupied);
     return { notes: [] };

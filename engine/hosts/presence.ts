@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { type CodedProblem, codedProblem, dataSource, type EtcdSpec } from "../../config";
 import { mismatch } from "../adoption";
 import type { OwnerClaim } from "../checks";
-import { Cluster, refuse } from "../cluster";
+import { Cluster, early, refuse } from "../cluster";
 import type { HostFacts, HostsPorts } from "../ports";
 import {
   DESTRUCTIVE,
@@ -60,9 +60,10 @@ export async function readPresence(
   const { spec } = claim;
   const hasState = last !== undefined;
   const cluster = new Cluster(ports, spec);
+  const stored = early(readLedger(cluster, undefined));
   const facts = await ports.hosts.survey();
   refuse(ownerProblems(claim, facts));
-  const ledger = withConfigs(await readLedger(cluster, undefined), DESTRUCTIVE, spec, last);
+  const ledger = withConfigs(await stored, DESTRUCTIVE, spec, last);
   // This update cancels or completes a restore that was removed from the config.
   const dropped = [ledger.restoring?.token ?? []].flat().filter((token) => token !== dataSource(spec));
   const used = [...ledger.entries, ...dropped.map(dataRequest)];

@@ -26,6 +26,7 @@ import { mountProblems } from "./unit-faults";
  * start or restart anything.
  */
 export const installFiles: Action<HostsWork> = {
+  sharesReads: true,
   readOnly: "skip",
   problems: (planning, work) => provisionProblems(planning, work),
   plan: async () => ({}),

@@ -57,6 +57,7 @@ async function findFailed({ cluster, presence }: HostsWork, previous: EtcdSpec |
 
 /** Brings back the members that a killed update has left down. If there are any, the preview ends here. */
 export const putBackLeftMembers: Action<HostsWork, OperationKind | "done" | undefined> = {
+  sharesReads: true,
   readOnly: "skip",
 
   async plan({ previous }, work) {

@@ -38,6 +38,7 @@ export const uninstallDropped: Action<HostsWork> = {
  * state is not written yet.
  */
 export const settleHosts: Action = {
+  sharesReads: true,
   keepsState: true,
   readOnly: "skip",
   plan: async () => ({}),

@@ -8,6 +8,7 @@ import type { HostsWork } from "./actions";
 
 /** Installs, changes or removes the timer that takes snapshots. */
 export const schedule: Action<HostsWork> = {
+  sharesReads: true,
   keepsState: true,
   readOnly: "skip",
 

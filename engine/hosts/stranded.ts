@@ -69,6 +69,7 @@ export function oneClusterProblems({ hosts }: EtcdSpec, facts: HostFacts[]): Cod
 
 /** If there are stranded members, the preview ends here, and the result is the kind of the update. */
 export const rescueStranded: Action<HostsWork, OperationKind | undefined> = {
+  sharesReads: true,
   readOnly: "skip",
 
   async plan(_, work) {

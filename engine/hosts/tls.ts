@@ -81,17 +81,18 @@ export async function leavesToInstall(
   isCopied: (folder: string) => boolean = () => false,
   provisioned: string[] = [],
 ): Promise<string[]> {
-  const changed: string[] = [];
-  for (const folder of foldersOf(cluster.spec)) {
+  const differs = async (folder: string): Promise<boolean> => {
     const keepers = hostsThatKeep(request, folder);
-    if (keepers.length === cluster.spec.hosts!.members.length) continue;
+    if (keepers.length === cluster.spec.hosts!.members.length) return false;
     const live = await (isCopied(folder)
       ? cluster.secret(folder)
       : cluster.ports.certificates.leafOnAll(folder, [...provisioned, ...keepers]));
     const { certificate, key } = request.leaves[folder]!;
-    if (live?.certificate !== withLineBreak(certificate) || live.key !== withLineBreak(key)) changed.push(folder);
-  }
-  return changed;
+    return live?.certificate !== withLineBreak(certificate) || live.key !== withLineBreak(key);
+  };
+  const folders = foldersOf(cluster.spec);
+  const changed = await Promise.all(folders.map(differs));
+  return folders.filter((_, index) => changed[index]);
 }
 
 /** The hosts on which this directory must not be written. */

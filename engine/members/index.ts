@@ -27,6 +27,7 @@ export {
   dependentProblem,
   dependentProblems,
   droppedDependentProblems,
+  HEAD_START_MS,
   type StopChecks,
   scaling,
   stopMember,

@@ -206,7 +206,7 @@ export interface SharedReads {
 }
 
 interface CommonPorts {
-  /** Only while an update runs on Kubernetes. */
+  /** Only while an update runs. */
   reads?: SharedReads;
   etcd: EtcdPort;
   /** Absent if `etcd` makes no real connections. */

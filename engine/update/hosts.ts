@@ -7,7 +7,7 @@ import {
   withoutCode,
 } from "../../config";
 import type { Action, Update, UpdateRequest } from "../action";
-import { Cluster, Journal, refuse, withLease } from "../cluster";
+import { Cluster, Journal, refuse, sharingReads, withLease } from "../cluster";
 import {
   afterMembershipChange,
   assertHostsAnswer,
@@ -49,6 +49,7 @@ import { withLockouts } from "./findings";
 import { findLosses, judgeLosses } from "./lockout";
 import { beforeCertificates, reconcileHosts } from "./order";
 import { Planner } from "./planner";
+import { readAheadOfSteps } from "./read-ahead";
 import { type Outcome, outcomeOf, type Preview, previewOf } from "./rollout";
 import { wholeUpdate } from "./whole";
 
@@ -117,6 +118,7 @@ type Result = Pick<HostsPreview, "operation" | "drift">;
 
 /** An update reads the hosts again after adding and removing members. A preview cannot, so it may stop here. */
 const updateMembers: Action<HostsWork, Result> = {
+  sharesReads: true,
   readOnly: "plan",
 
   async plan(planning, work) {
@@ -208,10 +210,11 @@ export async function carryOutHosts(
   await readPresence(ports, request, earlier?.spec);
   return withLease(ports, request.spec, request.holder, async (guarded) => {
     const journal = new Journal(guarded, spec);
+    const cluster = new Cluster(sharingReads(withStopChecks(guarded)), spec);
+    readAheadOfSteps(cluster);
     // Another update may have run meanwhile.
-    const presence = await readPresence(guarded, request, earlier?.spec);
+    const presence = await readPresence(cluster.ports, request, earlier?.spec);
     const previous = previousOf(presence, earlier);
-    const cluster = new Cluster(withStopChecks(guarded), spec);
     const execution = new Execution(cluster, updateRequest(spec, request), previous, journal);
     await checkGivenCertificates(cluster, request, presence.start === "continue");
     const held = await withOldServer(cluster, request);

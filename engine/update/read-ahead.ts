@@ -13,6 +13,7 @@ import {
 import {
   CALL_DEADLINE_MS,
   type Cluster,
+  type HostsCluster,
   isOnKubernetes,
   type KubeCluster,
   observe,
@@ -74,7 +75,6 @@ async function askMembers(asked: KubeCluster): Promise<void> {
 
 /** Sends the reads of the decisions that follow an update's look at the cluster along with that look. */
 export function readAheadOfSteps(cluster: Cluster): void {
-  if (!isOnKubernetes(cluster)) return;
   const { spec, platform } = cluster;
   const askVersions = async (): Promise<unknown> => {
     const [workload, pods] = await Promise.all([cluster.workload(), cluster.pods()]);
@@ -83,10 +83,22 @@ export function readAheadOfSteps(cluster: Cluster): void {
   readEarly(cluster.ports, () => [
     askVersions(),
     platform.ledger.read(spec),
+    ...(isOnKubernetes(cluster) ? readsOnKubernetes(cluster) : readsOnHosts(cluster as HostsCluster)),
+  ]);
+}
+
+function readsOnKubernetes(cluster: KubeCluster): (Promise<unknown> | undefined)[] {
+  const { spec, platform } = cluster;
+  return [
     platform.members.bootstrap?.(spec),
     platform.certificates.mounted?.(spec, []),
     ...Array.from({ length: spec.replicas }, (_, ordinal) => readClaim(cluster, ordinal)),
-  ]);
+  ];
+}
+
+/** These come from the same command as the members. */
+function readsOnHosts({ ports: { hosts } }: HostsCluster): Promise<unknown>[] {
+  return [hosts.survey(), hosts.lostFolders()];
 }
 
 /**

@@ -44,6 +44,8 @@ import { readFaults, unitCheckScript } from "./unit-check-scripts";
 import { unitFailure } from "./unit-failure";
 import { nameIn } from "./verified-name";
 
+type Opening = Promise<Duplex | undefined>;
+
 /** Enough for a large binary over a slow connection. */
 const UPLOAD_TIMEOUT_MS = 600_000;
 
@@ -77,10 +79,11 @@ function digestOf(file: string): string {
 
 /** One host of the cluster. */
 export class Host {
-  readonly #readiness = new Readiness((path, timeoutMs) => this.#page(path, timeoutMs));
+  readonly #readiness = new Readiness();
   /** As of the last call to `state`. */
   #isOverwritten = false;
   #isForeign = false;
+  #isRunning = false;
   #asked: Promise<HostState> | undefined;
   /** Where the installed unit listens, which differs from the config until the member has restarted. */
   #listening: HostSpec;
@@ -113,6 +116,7 @@ export class Host {
   async #inspect(): Promise<HostState> {
     const state = readState(this.hosts, sectionsOf(await this.ssh.run(inspectScript(this.hosts))));
     this.#isOverwritten = state.overwritten;
+    this.#isRunning = state.running !== undefined;
     this.#isForeign = state.foreign !== undefined;
     this.#listening = { ...this.place, ...listenersIn(state.installedText) };
     return state;
@@ -164,7 +168,16 @@ export class Host {
 
   /** The member in the form of a pod; undefined if none is installed. */
   async pod(spec?: EtcdSpec): Promise<LivePod | undefined> {
-    const state = await this.#withLogFile(await this.state());
+    // Opening the connection for the readiness check takes a round trip, too.
+    const opening = this.#isRunning && !this.ssh.memory ? [this.#dialMetrics()] : [];
+    try {
+      return await this.#podOf(await this.#withLogFile(await this.state()), spec, opening);
+    } finally {
+      void opening.pop()?.then((connection) => connection?.destroy());
+    }
+  }
+
+  async #podOf(state: HostState, spec: EtcdSpec | undefined, opening: Opening[]): Promise<LivePod | undefined> {
     const { running, installed, edited, service, foreign, leaf, log, freeBytes } = state;
     if (!installed)
       return foreign === undefined ? undefined : (await this.foreignMember())?.pod(this.name, this.ordinal);
@@ -176,8 +189,8 @@ export class Host {
     const hash = edited && found === installed[TEMPLATE_HASH] ? EDITED : found;
     const current = hash === installed[TEMPLATE_HASH] && this.#currentHash(state, spec);
     const alias = current ? { [TEMPLATE_HASH]: current } : undefined;
-    const serves = () =>
-      this.ssh.memory?.recall([this.name], () => this.#readiness.isReady()) ?? this.#readiness.isReady();
+    const check = () => this.#readiness.isReady((path, timeoutMs) => this.#page(path, timeoutMs, opening.pop()));
+    const serves = () => this.ssh.memory?.recall([this.name], check) ?? check();
     const ready = running !== undefined && !terminating && (await serves());
     return {
       name: this.name,
@@ -287,10 +300,13 @@ export class Host {
     return [];
   }
 
-  async #page(path: string, timeoutMs: number): Promise<HttpAnswer | undefined> {
-    const address = metricsAddress(this.#listening);
-    const connection = await this.ssh.forward(address, METRICS_PORT).catch(() => undefined);
-    return connection && tryGet(connection, address, path, timeoutMs);
+  async #page(path: string, timeoutMs: number, opening = this.#dialMetrics()): Promise<HttpAnswer | undefined> {
+    const connection = await opening;
+    return connection && tryGet(connection, metricsAddress(this.#listening), path, timeoutMs);
+  }
+
+  #dialMetrics(): Opening {
+    return this.ssh.forward(metricsAddress(this.#listening), METRICS_PORT).catch(() => undefined);
   }
 
   #trouble(service: Record<string, string>, log: string): string {

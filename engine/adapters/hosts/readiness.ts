@@ -17,19 +17,16 @@ type Get = (path: string, timeoutMs: number) => Promise<HttpAnswer | undefined>;
 export class Readiness {
   #stalledAt = Number.NEGATIVE_INFINITY;
 
-  constructor(
-    private readonly get: Get,
-    private readonly now: () => number = () => performance.now(),
-  ) {}
+  constructor(private readonly now: () => number = () => performance.now()) {}
 
-  async isReady(): Promise<boolean> {
+  async isReady(get: Get): Promise<boolean> {
     const hasStalled = this.now() - this.#stalledAt < KNOWN_MS;
-    if (hasStalled && NO_LEADER.test((await this.get("/metrics", TIMEOUT_MS))?.body ?? "")) {
+    if (hasStalled && NO_LEADER.test((await get("/metrics", TIMEOUT_MS))?.body ?? "")) {
       this.#stalledAt = this.now();
       return false;
     }
     const asked = this.now();
-    const isReady = (await this.get("/readyz", TIMEOUT_MS))?.status === 200;
+    const isReady = (await get("/readyz", TIMEOUT_MS))?.status === 200;
     // A timer may fire a moment early.
     this.#stalledAt = !isReady && this.now() - asked > 0.9 * TIMEOUT_MS ? this.now() : Number.NEGATIVE_INFINITY;
     return isReady;

@@ -11,7 +11,9 @@ const CLAIM = "PersistentVolumeClaim";
  * while a pod uses it.
  */
 export function deleteData(deletion: Deletion): Promise<string | undefined> {
-  return "hosts" in deletion ? deleteFolders(deletion) : unshared(deletion.cluster.ports, () => deleteClaims(deletion));
+  return unshared(deletion.cluster.ports, () =>
+    "hosts" in deletion ? deleteFolders(deletion) : deleteClaims(deletion),
+  );
 }
 
 async function deleteClaims(deletion: Exclude<Deletion, OnHosts>): Promise<string | undefined> {

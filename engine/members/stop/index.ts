@@ -1,4 +1,4 @@
 export { dependentProblem, dependentProblems, droppedDependentProblems } from "./dependents";
 export { keepsQuorumWithout, type StopChecks } from "./quorum";
-export { scaling } from "./reasons";
+export { HEAD_START_MS, scaling } from "./reasons";
 export { awaitStop, stopMember, tryStop } from "./stop-member";

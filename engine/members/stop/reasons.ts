@@ -63,10 +63,13 @@ export type Target =
   | { scaled: KubeObject; replicas: number; fieldManager?: string }
   /** All pods, stopped by deleting their workload. */
   | { deleted: LiveWorkload }
-  /** The units on these hosts. A destroy also removes the other files installed there. */
-  | { units: string[] }
+  /** The units on these hosts. A destroy also removes the other files installed there. `ahead`: those that get a head start. */
+  | { units: string[]; ahead?: string[] }
   /** The unit on a machine that was removed from the config. */
   | { dropped: HostSpec; owner: string };
+
+/** Long enough for a leader to notice that its followers are gone. */
+export const HEAD_START_MS = 500;
 
 /** The member is the leader, and another voter could take over. */
 export const LEADS = Symbol();

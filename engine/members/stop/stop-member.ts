@@ -4,7 +4,7 @@ import type { StoppingHostsPorts, StoppingKubePorts } from "../../ports/stopping
 import { refuseDependents } from "./dependents";
 import { proveNeverFormed, proveNoVote, proveRestoring } from "./no-vote";
 import { handOver, proveDrain, proveRestart } from "./quorum";
-import { LEADS, overridesBudget, type Stop, type StopProblem } from "./reasons";
+import { HEAD_START_MS, LEADS, overridesBudget, type Stop, type StopProblem } from "./reasons";
 
 /**
  * The only function that stops members. It makes one attempt: it checks the members, and acts immediately if they prove
@@ -63,8 +63,15 @@ async function act(cluster: Cluster, stop: Stop): Promise<string | undefined> {
     await kube.delete(object.apiVersion, kind, namespace, name, uid);
   } else if ("dropped" in stop) await hosts.release(stop.dropped, stop.owner);
   else if (stop.reason === "destroy") await hosts.uninstall(stop.units);
-  else await hosts.retire(stop.units);
+  else await retire(cluster, stop.units, stop.ahead ?? []);
   return undefined;
+}
+
+async function retire({ ports }: Cluster, units: string[], ahead: string[]): Promise<void> {
+  const { hosts, clock } = ports as StoppingHostsPorts;
+  if (ahead.length === 0) return hosts.retire(units);
+  const rest = units.filter((name) => !ahead.includes(name));
+  await Promise.all([hosts.retire(ahead), clock.sleep(HEAD_START_MS).then(() => hosts.retire(rest))]);
 }
 
 async function endProcess(cluster: Cluster, pod: LivePod, reason: Stop["reason"]): Promise<string | undefined> {

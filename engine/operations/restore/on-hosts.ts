@@ -23,7 +23,7 @@ import { awaitDeletion, claimName, claimNames } from "../../data";
 import { stopMember } from "../../members";
 import { expected, type HostsPorts, type HostTrial, tolerate } from "../../ports";
 import { dataRequest, requestProblem } from "../../requests";
-import { forgetReplacement, HEAD_START_MS, requireWorkload } from "./restore-workload";
+import { forgetReplacement, requireWorkload } from "./restore-workload";
 import type { RestoreTarget, Trial, TrialTask } from "./target";
 import { errorOf, meetTrial, notStarted, trialClient } from "./trial";
 
@@ -110,11 +110,12 @@ export const ON_HOSTS: RestoreTarget<HostsPorts> = {
     await endTrials(cluster, [SCRATCH, ...recoveryClaimNames(spec).filter((name) => names.includes(name))]);
   },
 
-  async stop(cluster, followers) {
-    const first = followers.map(({ name }) => name);
-    if (first.length > 0) await stopUnits(cluster, first).then(() => cluster.ports.clock.sleep(HEAD_START_MS));
-    await stopUnits(cluster, hostNames(cluster.spec));
-  },
+  stop: (cluster, followers) =>
+    stopUnits(
+      cluster,
+      hostNames(cluster.spec),
+      followers.map(({ name }) => name),
+    ),
 
   async write(cluster, { host, claim }, bump) {
     const { ports, spec } = cluster;
@@ -158,9 +159,9 @@ export const ON_HOSTS: RestoreTarget<HostsPorts> = {
   },
 };
 
-async function stopUnits(cluster: HostsCluster, units: string[]): Promise<void> {
+async function stopUnits(cluster: HostsCluster, units: string[], ahead: string[] = []): Promise<void> {
   await cluster.wait("ETCD_NO_ANSWER", "the members to stop", () =>
-    untilAnswered(cluster, stopMember(cluster, { reason: "restore", units })),
+    untilAnswered(cluster, stopMember(cluster, { reason: "restore", units, ahead })),
   );
 }
 

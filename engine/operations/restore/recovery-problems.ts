@@ -1,5 +1,6 @@
 import { describeProblem, keyName, type RuleAndFix, withoutToken } from "../../../config";
-import { type Cluster, FatalError, lastingProblem } from "../../cluster";
+import { type Cluster, FatalError, lastingProblem, type Observation } from "../../cluster";
+import { hasLostData } from "../../data";
 import { tolerate } from "../../ports";
 import { dataRequest, type Ledger, requestProblem, unused } from "../../requests";
 import { compareData } from "./survivors";
@@ -9,8 +10,11 @@ import type { Survivor } from "./target";
  * A cluster with a quorum has all its data, and needs no recovery. Retries, because there is briefly no leader during an
  * election.
  */
-export async function quorumProblem(cluster: Cluster, silence?: string): Promise<RuleAndFix | undefined> {
-  if (await lastingProblem(cluster.ports.clock, async () => ((await hasLeader(cluster)) ? undefined : true))) return;
+export async function quorumProblem({ cluster, pods, silence }: Observation): Promise<RuleAndFix | undefined> {
+  const lacksLeader = async (): Promise<true | undefined> => ((await hasLeader(cluster)) ? undefined : true);
+  // Clients are waiting, and members without data hold no election.
+  const isHopeless = 2 * pods.filter(hasLostData).length >= cluster.spec.replicas;
+  if (await (isHopeless ? lacksLeader() : lastingProblem(cluster.ports.clock, lacksLeader))) return;
   return {
     rule: "it is only for a cluster without a quorum, but more than half of the members run",
     fix:

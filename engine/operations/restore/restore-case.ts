@@ -16,7 +16,7 @@ import { siteOf } from "./target-of";
 
 /** Evaluates a request to restore or recover. */
 export function restoreCase(observation: Observation, spec: EtcdSpec, ledger: Ledger, request: Request): Case {
-  const { cluster, members, silence } = observation;
+  const { members } = observation;
   const { restoring } = ledger;
   const isOpen = restoring !== undefined && isUnderWay(observation, restoring);
   // A cluster without data has nothing to lose if a value is used again.
@@ -28,7 +28,7 @@ export function restoreCase(observation: Observation, spec: EtcdSpec, ledger: Le
     async problem() {
       if (isOpen && !isInUse) return undefined;
       return request.kind === "recover"
-        ? quorumProblem(cluster, silence)
+        ? quorumProblem(observation)
         : whyNoSnapshot(observation, spec, isOpen ? restoring.members : 0);
     },
   };

@@ -23,7 +23,7 @@ import {
   writeReplacement,
 } from "../../cluster";
 import { closeBootstrap, markVolumes, may } from "../../data";
-import { awaitStop, scaling, stopMember, tryStop } from "../../members";
+import { awaitStop, HEAD_START_MS, scaling, stopMember, tryStop } from "../../members";
 import { ANY_FAILURE, Failure, type LivePod, type LiveWorkload, tolerate } from "../../ports";
 import { offeredDefaults, renderStage, templateHash } from "../../restarts";
 import { RESTORE_MANAGER } from "../../upgrade";
@@ -46,9 +46,6 @@ export async function scale(cluster: KubeCluster, wanted?: number): Promise<void
   });
   await awaitSharedFields(cluster);
 }
-
-/** Long enough for the leader to notice that its followers are gone. */
-export const HEAD_START_MS = 500;
 
 export async function stopMembers(cluster: KubeCluster, followers: LivePod[]): Promise<void> {
   await assertClaimsRetained(cluster);

@@ -9,8 +9,8 @@ function member(leaderAt) {
     world.now = Math.max(world.now, Math.min(world.leaderAt, world.now + timeoutMs));
     return world.now >= world.leaderAt ? { status: 200, body: "ok" } : undefined;
   };
-  const readiness = new Readiness(get, () => world.now);
-  return Object.assign(world, { isReady: () => readiness.isReady() });
+  const readiness = new Readiness(() => world.now);
+  return Object.assign(world, { isReady: () => readiness.isReady(get) });
 }
 
 test("an election does not make a member unready", async () => {

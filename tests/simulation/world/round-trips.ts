@@ -1,6 +1,9 @@
 /** The adapter answers these from what it has learned at its first call. */
 const KNOWN = ["release", "serves", "missingPermissions"];
 
+/** A wait also looks for progress every ten seconds, so its polls repeat within this many. */
+const CYCLE = 50;
+
 /**
  * Lists the round trips of an update in order, each with the calls that leave together. A poll takes the time of what it
  * waits for, so its first round trip is left out, and so is a repetition. Checks have no cache here, so they count more
@@ -14,7 +17,10 @@ export class RoundTrips {
   private holdsLease = false;
 
   get all() {
-    const distinct = this.runs.filter((run, index) => String(run) !== String(this.runs[index - 1]));
+    const texts = this.runs.map(String);
+    const distinct = this.runs.filter(
+      (_, index) => !texts.slice(Math.max(0, index - CYCLE), index).includes(texts[index]),
+    );
     return distinct.flatMap((run, index) => run.slice(index === 0 ? 0 : 1));
   }
 
@@ -26,7 +32,7 @@ export class RoundTrips {
   send(call) {
     this.calls.push(call);
     this.leaving ??= new Promise(setImmediate).then(() => {
-      this.runs.at(-1).push([...new Set(this.calls)].join(", "));
+      this.runs.at(-1).push([...new Set(this.calls)].sort().join(", "));
       [this.leaving, this.calls] = [null, []];
     });
     return this.leaving;

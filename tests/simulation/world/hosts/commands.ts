@@ -38,5 +38,9 @@ jest.mock("../../../../engine/adapters/hosts/ssh", () => ({
 
 jest.mock("../../../../engine/adapters/etcd", () => ({
   ...jest.requireActual<object>("../../../../engine/adapters/etcd"),
-  tryGet: async ({ status }: { status: number }) => ({ status }),
+  tryGet: ({ status }) =>
+    status().then(
+      (code) => ({ status: code }),
+      () => undefined,
+    ),
 }));

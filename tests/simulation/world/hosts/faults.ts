@@ -6,6 +6,7 @@ import { SimulatedEtcd } from "../etcd-port";
 import { EngineKilled } from "../faults";
 import type { Invariants } from "../invariants";
 import type { RaftMember } from "../raft";
+import type { RoundTrips } from "../round-trips";
 import { ownTime } from "../timeline";
 import { CHANGING, type Command, type Machine } from "./machine";
 import type { HostsWorld } from "./world";
@@ -58,6 +59,7 @@ export class HostFaults {
   calls = 0;
   /** Not before the cluster exists, and not while it shrinks. */
   losesDisks = false;
+  trips: RoundTrips | undefined;
   private changes = 0;
   private callsSince = 0;
   private readonly pending: HostFault[];
@@ -109,7 +111,7 @@ export class HostFaults {
   private ports(spec: EtcdSpec, earlier: EtcdSpec | undefined, life: { over: boolean }, die: () => void): HostsPorts {
     const { world } = this;
     const call = <T>(machine: Machine, name: string, perform: () => T | Promise<T>): Promise<T> =>
-      life.over ? new Promise(() => {}) : this.call(machine, name, die, perform);
+      life.over ? new Promise(() => {}) : this.counted(name, () => this.call(machine, name, die, perform));
     const access = this.access(call);
     const former = hostChanges(earlier, spec).removed.map((place) => ({
       ...access.hosts.find(({ name }) => name === place.name)!,
@@ -142,6 +144,9 @@ export class HostFaults {
         monotonic: () => world.now(),
         sleep: async (ms) => {
           if (life.over) return new Promise(() => {});
+          this.trips?.pause();
+          // Calls that are counted take a turn of the event loop, which a loop of pauses would never give them.
+          if (this.trips) await new Promise(setImmediate);
           world.timeline.advance(ms);
         },
       },
@@ -149,12 +154,20 @@ export class HostFaults {
     };
   }
 
+  private counted<T>(name: string, call: () => Promise<T>): Promise<T> {
+    return this.trips ? this.trips.send(name).then(call) : call();
+  }
+
   /** Connections to the hosts, in the place of SSH; see `commands.ts`. */
   private access(call: <T>(machine: Machine, name: string, perform: () => T | Promise<T>) => Promise<T>): HostsAccess {
     const hosts = this.world.machines.map((machine) => ({
       name: machine.name,
       run: (command: Command) => call(machine, String(command[0]), () => machine.run(command)),
-      forward: () => call(machine, "forward", () => ({ status: this.isServing(machine) ? 200 : 503 })),
+      forward: () =>
+        call(machine, "forward", () => ({
+          status: () => call(machine, "readyz", () => (this.isServing(machine) ? 200 : 503)),
+          destroy: () => {},
+        })),
       close: async () => {},
     }));
     return { hosts } as unknown as HostsAccess;

@@ -10,6 +10,7 @@ import { EngineKilled } from "../faults";
 import { Invariants } from "../invariants";
 import { authority, issue } from "../leaves";
 import { checkNextPreview } from "../next-preview";
+import { RoundTrips } from "../round-trips";
 import { ANY_NAME } from "../specs";
 import type { Ending } from "../tally";
 import { BEGINNING } from "../timeline";
@@ -170,6 +171,16 @@ export class HostsScenario {
     this.world.timeline.advance(60_000);
     const { plan } = await this.preview(goal);
     if (plan.length > 0) this.invariants.fail(`after success there is still a plan: ${plan.join("; ")}`);
+  }
+
+  /** The round trips of an update, without those of its preview. */
+  async roundTrips(goal: HostGoal): Promise<string[]> {
+    const request = this.request(goal);
+    const trips = new RoundTrips();
+    this.world.data.update = { spec: request.spec, startedAt: this.world.now() };
+    this.faults.trips = trips;
+    await this.faults.run(request.spec, this.earlier?.spec, (ports) => carryOutHosts(ports, request, this.earlier));
+    return trips.all;
   }
 
   preview(goal: HostGoal, isEarly = false): ReturnType<typeof previewHosts> {

@@ -1,70 +1,110 @@
+import "../../../simulation/world/hosts/commands";
 import "../../../simulation/world/quick";
 import { plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
+import { Stack, specOf } from "../../../simulation/world/data/stack";
+import { HostsScenario } from "../../../simulation/world/hosts/scenario";
 import { upWithoutPreview } from "../../../simulation/world/program";
+import { RoundTrips } from "../../../simulation/world/round-trips";
 
-/** The adapter answers these from what it has learned at its first call. */
-const KNOWN = ["release", "serves", "missingPermissions"];
-
-/**
- * The round trips of an update in order, each with the calls that leave together. The first one after a pause is left
- * out, because a poll takes the time of what it waits for. Checks have no cache here, so they count more than they cost.
- */
-async function roundTrips(from, to) {
-  const { faults, state, world } = await Scenario.settled(from);
+async function roundTrips({ faults, state, world }, to) {
   // Every call takes time. A fixed start keeps those of the creation from moving the polls of this update.
   world.timeline.advance(60_050 - (world.now() % 60_000));
-  const trips = [];
-  let [leaving, calls, isPoll] = [null, [], false];
-  let holdsLease = false;
-  const distant = (port) => {
-    const call = async (name, args) => {
-      isPoll ||= name === "nextPodChange";
-      // The Lease is renewed on a timer, so the part in which that falls is a matter of chance.
-      const isRenewal =
-        name === "get" ? holdsLease && args[1] === "Lease" : name === "replace" && args[0].kind === "Lease";
-      if (args[0]?.kind === "Lease" && args[0].spec) holdsLease = Boolean(args[0].spec.holderIdentity);
-      if (isRenewal || name === "nextPodChange" || KNOWN.includes(name)) return port[name](...args);
-      calls.push([name, ...args.slice(1).filter((each) => typeof each === "string")].join(" "));
-      leaving ??= new Promise(setImmediate).then(() => {
-        if (!isPoll) trips.push([...new Set(calls)].join(", "));
-        [leaving, calls, isPoll] = [null, [], false];
-      });
-      await leaving;
-      return port[name](...args);
-    };
-    return Object.fromEntries(Object.keys(port).map((name) => [name, (...args) => call(name, args)]));
-  };
-  await faults.run(({ kube, etcd, clock, ...others }) => {
-    const sleep = (ms) => {
-      isPoll = true;
-      return clock.sleep(ms);
-    };
-    const ports = { ...others, kube: distant(kube), etcd: distant(etcd), clock: { ...clock, sleep } };
-    return upWithoutPreview(ports, to, state);
-  });
-  return trips;
+  const trips = new RoundTrips();
+  await faults.run((ports) => upWithoutPreview(trips.through(ports), to, state));
+  return trips.all;
 }
 
-/** Each part but the last ends with an eviction. */
-function byEviction(trips) {
+/** Each part but the last ends with a round trip that matches. A failure lists which calls wait for which. */
+function expectAtMost(trips, end, limits) {
   const parts = [[]];
   for (const trip of trips) {
     parts.at(-1).push(trip);
-    if (/(^|, )evict /.test(trip)) parts.push([]);
+    if (end.test(trip)) parts.push([]);
   }
-  return parts;
+  expect(parts).toHaveLength(limits.length);
+  expect(parts.filter((part, index) => part.length > limits[index])).toEqual([]);
 }
 
+const EVICTION = /(^|, )evict /;
+const CHANGE_OF_MEMBERS = /addLearner|promote|removeMember/;
 const OTHER_CA = tlsSpec(3, { tls: { issuerRef: { name: "ca-b", kind: "Issuer" } } });
+const withClient = (generation) =>
+  tlsSpec(3, { tls: { issuer: {}, clients: [{ name: "orders", generation, reloads: true }] } });
 
 test.each([
-  ["a rolling restart", plainSpec(), plainSpec(3, { rollout: { restart: "1" } }), [35, 5, 12, 17]],
-  ["adding TLS", plainSpec(), tlsSpec(), [76, 5, 12, 20, 9, 16, 21]],
-  ["removing TLS", tlsSpec(), plainSpec(), [46, 9, 17, 21, 5, 12, 43]],
-  ["a CA rotation", tlsSpec(), OTHER_CA, [42, 5, 12, 67, 5, 12, 21]],
+  ["a rolling restart", plainSpec(), plainSpec(3, { rollout: { restart: "1" } }), [29, 5, 11, 15]],
+  ["adding TLS", plainSpec(), tlsSpec(), [71, 5, 11, 16, 9, 15, 19]],
+  ["removing TLS", tlsSpec(), plainSpec(), [40, 9, 17, 16, 5, 11, 42]],
+  ["a CA rotation", tlsSpec(), OTHER_CA, [42, 5, 11, 60, 5, 7, 19]],
+  ["a revocation", withClient(1), withClient(2), [120, 5, 11, 19]],
+  ["an upgrade", tlsSpec(3, { version: "3.6.18" }), tlsSpec(3, { version: "3.7.5" }), [75, 5, 11, 18]],
 ])("%s waits for few round trips before each eviction, and after the last", async (_, from, to, limits) => {
-  const parts = byEviction(await roundTrips(from, to));
-  expect(parts).toHaveLength(limits.length);
-  // A failure lists which calls wait for which.
-  expect(parts.filter((trips, index) => trips.length > limits[index])).toEqual([]);
+  expectAtMost(await roundTrips(await Scenario.settled(from), to), EVICTION, limits);
+});
+
+test.each([
+  ["3 to 5 members", 3, { replicas: 5 }, [101, 12, 7, 12, 23]],
+  ["5 to 3 members", 5, { replicas: 3 }, [105, 18, 29]],
+  ["a replacement", 3, { replace: "db-1" }, [68, 18, 15, 71]],
+])(
+  "%s: few round trips precede each change of the member list, and follow the last",
+  async (_, replicas, to, limits) => {
+    const stack = await Stack.running({ tls: true, replicas });
+    expectAtMost(await roundTrips(stack.scenario, specOf({ ...stack.config, ...to })), CHANGE_OF_MEMBERS, limits);
+  },
+);
+
+/** The workload is applied to stop the members and to start the first, so the second part is the outage. */
+test.each([
+  ["a restore", (stack) => ({ restore: stack.snapshot() }), [67, 28, 163]],
+  ["a recovery", (stack) => stack.harm("lost", 0, 2) ?? { recover: "db-1" }, [73, 30, 156]],
+])("%s waits for few round trips before, during and after the outage", async (_, ask, limits) => {
+  const stack = await Stack.running({ tls: true });
+  const trips = await roundTrips(stack.scenario, specOf({ ...stack.config, ...ask(stack) }));
+  const [stop, start] = trips.flatMap((trip, index) => (trip === "apply StatefulSet db" ? index : []));
+  const marked = trips.map((trip, index) => ([stop, start].includes(index) ? "scale" : trip));
+  expectAtMost(marked, /^scale$/, limits);
+});
+
+function loseAllBut(world, ordinal) {
+  for (const machine of world.machines) if (machine.ordinal !== ordinal) world.loseDisk(machine, false);
+  return world.machines[ordinal].name;
+}
+
+const ON_HOSTS = { ca: "a", backup: true };
+const [THREE, FIVE] = [{ ...ON_HOSTS, hosts: [0, 1, 2] }, ON_HOSTS];
+
+test.each([
+  ["a rolling restart", 3, [ON_HOSTS], () => ({ ...ON_HOSTS, snapshotCount: 7 }), /activate/, [38, 26, 29, 25]],
+  ["3 to 5 members", 5, [FIVE, THREE], () => FIVE, CHANGE_OF_MEMBERS, [29, 45, 15, 39, 33]],
+  ["5 to 3 members", 5, [FIVE], () => THREE, CHANGE_OF_MEMBERS, [38, 22, 39]],
+  [
+    "a replacement",
+    3,
+    [ON_HOSTS],
+    () => ({ ...ON_HOSTS, more: { rollout: { replace: "db-1" } } }),
+    CHANGE_OF_MEMBERS,
+    [37, 21, 59, 29],
+  ],
+  [
+    "a restore",
+    3,
+    [ON_HOSTS],
+    (world) => ({ ...ON_HOSTS, restore: world.machines[0].data.save("") }),
+    /activate/,
+    [70, 35, 40, 58, 63],
+  ],
+  [
+    "a recovery",
+    3,
+    [ON_HOSTS],
+    (world) => ({ ...ON_HOSTS, recover: loseAllBut(world, 1) }),
+    /activate/,
+    [76, 36, 33, 58, 70],
+  ],
+])("on hosts, %s waits for few round trips", async (_, machines, before, ask, end, limits) => {
+  const scenario = new HostsScenario(machines, [1000]);
+  for (const goal of before) await scenario.until(goal);
+  scenario.world.timeline.advance(60_050 - (scenario.world.now() % 60_000));
+  expectAtMost(await scenario.roundTrips(ask(scenario.world)), end, limits);
 });

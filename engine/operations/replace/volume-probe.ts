@@ -3,7 +3,7 @@ import { probeJob, probeMetadata } from "../../../manifests";
 import { claimFromTemplate, FatalError, type KubeCluster } from "../../cluster";
 import { claimName, deleteData, hasSpareVolume, hasStaticVolume, LIST_VOLUMES, may, readSupply } from "../../data";
 import type { LiveWorkload } from "../../ports";
-import { HeldUp, runJob, tryRemoveJobs } from "../snapshot";
+import { HeldUp, removingJobs, runJob } from "../snapshot";
 
 const CLAIM = "PersistentVolumeClaim";
 
@@ -101,12 +101,13 @@ export class VolumeProbe {
 export async function removeProbe(cluster: KubeCluster): Promise<void> {
   const name = volumeProbeName(cluster.spec);
   if (!(await cluster.retry("the user's permissions", () => mayProbe(cluster)))) return;
+  const removeItsJob = removingJobs(cluster, [name]);
   const removeClaim = async (): Promise<string | undefined> => {
     const claim = await cluster.get("v1", CLAIM, name);
     return claim && ((await deleteData({ reason: "scratch", cluster, claims: [claim] })) ?? "it is still there");
   };
   await cluster.wait("ETCD_DELETION_BLOCKED", `the Job and the ${CLAIM} ${name} to be deleted`, async () => {
-    const [ofJob, ofClaim] = await Promise.all([tryRemoveJobs(cluster, [name]), removeClaim()]);
+    const [ofJob, ofClaim] = await Promise.all([removeItsJob(), removeClaim()]);
     return ofJob ?? ofClaim ?? { done: undefined };
   });
 }

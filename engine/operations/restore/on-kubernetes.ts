@@ -23,8 +23,8 @@ import {
   ownPods,
   readJob,
   removeJob,
+  removingJobs,
   runJob,
-  tryRemoveJobs,
 } from "../snapshot";
 import { claimRetentionProblems } from "./claim-retention";
 import {
@@ -90,7 +90,7 @@ export const ON_KUBERNETES: RestoreTarget<KubePorts> = {
 
   startTrial: startTrialJob,
   endTrial: (cluster) => removeJob(cluster, ...jobNames(cluster)),
-  dismissReaders: (cluster) => cluster.retry("the Jobs to be deleted", () => tryRemoveJobs(cluster, jobNames(cluster))),
+  dismissReaders: (cluster) => cluster.retry("the Jobs to be deleted", removingJobs(cluster, jobNames(cluster))),
 
   awaitStopped: (cluster, volumes) =>
     awaitNoPods(
@@ -161,9 +161,11 @@ export function deleteClaims(cluster: KubeCluster, names: string[]): Promise<voi
     const doubt = claim.metadata.deletionTimestamp ? undefined : await deleteData({ reason, cluster, claims: [claim] });
     return doubt ?? `a pod still uses ${name}`;
   };
+  const removeJobs = removingJobs(cluster, jobNames(cluster));
   const look = async (): Promise<{ done: undefined } | string> => {
-    const left = await Promise.all([tryRemoveJobs(cluster, jobNames(cluster)), ...names.map(remove)]);
-    return left.find(Boolean) ?? { done: undefined };
+    const [ofJobs, ...ofClaims] = await Promise.all([removeJobs(), ...names.map(remove)]);
+    const left = ofClaims.find(Boolean);
+    return left === undefined ? { done: undefined } : (ofJobs ?? left);
   };
   return cluster.wait("ETCD_DELETION_BLOCKED", `${CLAIM} ${names.join(", ")} to be deleted`, look, URGENT);
 }

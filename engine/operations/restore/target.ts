@@ -57,7 +57,7 @@ export interface RestoreTarget<P extends Ports = Ports> {
   startTrial(cluster: Cluster<P>, task: TrialTask): Promise<Trial>;
   /** Also ends all readers. */
   endTrial(cluster: Cluster<P>): Promise<void>;
-  /** Like `endTrial`, but their processes may still be ending. `deleteClaims` waits for them. */
+  /** Like `endTrial`, but their processes may still be ending. A volume outlasts the processes that use it. */
   dismissReaders(cluster: Cluster<P>): Promise<unknown>;
   /** Returns when no member runs on these volumes. */
   awaitStopped(cluster: Cluster<P>, volumes: StoppedVolume[]): Promise<void>;

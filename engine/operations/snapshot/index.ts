@@ -2,7 +2,7 @@ import type { Action, Update } from "../../action";
 import type { PlanStep } from "../../plan";
 import { hasSnapshot, takeSnapshot } from "./take";
 
-export { awaitJob, HeldUp, removeJob, runJob, tryRemoveJobs } from "./job";
+export { awaitJob, HeldUp, removeJob, removingJobs, runJob } from "./job";
 export { failureOf } from "./job-outcome";
 export { type Exit, holdUp, isRunning, isScheduled, type LiveJob, lastExit, ownPods, readJob } from "./job-pods";
 export { keepData, keptName } from "./take";

@@ -107,19 +107,22 @@ export async function awaitJob<T>(
 
 /** Deletes Jobs and waits until their pods are gone, because they hold on to their volumes. */
 export function removeJob(cluster: KubeCluster, ...names: string[]): Promise<void> {
-  const look = async (): Promise<{ done: undefined } | string> =>
-    (await tryRemoveJobs(cluster, names)) ?? { done: undefined };
+  const remove = removingJobs(cluster, names);
+  const look = async (): Promise<{ done: undefined } | string> => (await remove()) ?? { done: undefined };
   return cluster.wait("ETCD_DELETION_BLOCKED", `Job ${names[0]} to be deleted`, look);
 }
 
-/** Deletes those of the Jobs that exist. Returns what is not known to be gone yet. */
-export async function tryRemoveJobs(cluster: KubeCluster, names: string[]): Promise<string | undefined> {
-  const found = await Promise.all(names.map((name) => readJobAndPods(cluster, name)));
-  const jobs = found.flatMap(([job]) => job?.metadata.name ?? []);
-  await Promise.all(jobs.map((name) => deleteJob(cluster, name)));
-  const [pod] = found.flatMap(([, pods]) => pods);
-  if (!pod) return jobs[0] && `Job ${jobs[0]} is still there`;
-  return `the pod of a Job is still there. If its node is gone for good: \`kubectl -n ${cluster.spec.namespace} delete pod ${pod.metadata.name} --force\``;
+/** Returns a poll that deletes those of the Jobs that exist, and says what is not known to be gone yet. */
+export function removingJobs(cluster: KubeCluster, names: string[]): () => Promise<string | undefined> {
+  let left = names;
+  return async () => {
+    const found = await Promise.all(left.map((name) => readJobAndPods(cluster, name)));
+    await Promise.all(found.map(([job]) => job && deleteJob(cluster, job.metadata.name)));
+    left = left.filter((_, index) => found[index]!.flat().some(Boolean));
+    const [pod] = found.flatMap(([, pods]) => pods);
+    if (!pod) return left[0] && `Job ${left[0]} is still there`;
+    return `the pod of a Job is still there. If its node is gone for good: \`kubectl -n ${cluster.spec.namespace} delete pod ${pod.metadata.name} --force\``;
+  };
 }
 
 async function deleteJob({ ports, spec }: KubeCluster, name: string): Promise<void> {

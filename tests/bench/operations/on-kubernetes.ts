@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { OWNER } from "../../../manifests";
 import { eventually } from "../../e2e/harness";
 import { fromAfar } from "../../e2e/harness/cluster/distance";
 import { environment } from "../../e2e/harness/cluster/environment";
@@ -8,7 +9,7 @@ import { endedWithoutData, loseVolume } from "../../e2e/harness/faults/replace-m
 import { fetchCredentials } from "../../e2e/harness/load/credentials";
 import { newSnapshot } from "../../e2e/harness/operations/snapshots";
 import { Cdk8sProject, KUBECTL } from "../../e2e/harness/program/cdk8s-project";
-import type { Scenario } from "../../e2e/harness/scenario";
+import { CLUSTER, type Scenario } from "../../e2e/harness/scenario";
 import type { Lab } from "../lab";
 import { type Args, clusterArgs, etcdProgram } from "../programs";
 import type { Open, Way, Wish } from "./story";
@@ -25,7 +26,11 @@ export function withPulumi(lab: Lab): Open {
       };
       return {
         update: (wish) => up(stack, argsOf(scenario, wish)),
-        adopt: async (wish) => up(await lab.stack(scenario), { ...argsOf(scenario, wish), adopt: true }),
+        async adopt(wish) {
+          const workload = await scenario.kube.get("apps/v1", "StatefulSet", CLUSTER, scenario.namespace);
+          const adopt = workload!.metadata.annotations![OWNER];
+          return up(await lab.stack(scenario), { ...argsOf(scenario, wish), adopt });
+        },
       };
     });
 }

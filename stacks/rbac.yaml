@@ -71,8 +71,8 @@ rules:
   - apiGroups: [""]
     resources: [resourcequotas]
     verbs: [list]
-  # Only for a repair: while members refuse each other's certificates, evictions are not possible. Preview checks this
-  # permission only if a repair is needed.
+  # For a repair: while members refuse each other's certificates, evictions are not possible. Preview checks this
+  # permission only if a repair is needed. It also shortens the outage of a restore.
   - apiGroups: [""]
     resources: [pods]
     verbs: [delete]

@@ -153,12 +153,63 @@ describe("with Pulumi", () => {
     expect(writesIn(wayBack(world))).toBe(writes());
   });
 
-  test("clients do not wait for the snapshot if no key has changed", async () => {
+  test.each(["keys", "leases"])("clients do not wait for the snapshot of their last %s", async (what) => {
     const { world } = stack;
-    world.data.leasesFrom = world.raft.committed;
+    if (what === "leases") world.data.leasesFrom = world.raft.committed;
     await during(stack, restore(), "serving", () => expect(beforeRestore(world)).toHaveLength(1));
+    expect(beforeRestore(world)).toHaveLength(2);
     expect(writesIn(wayBack(world))).toBe(writes());
     await stack.verifyHealthy();
+  });
+
+  describe("before the last writes are saved", () => {
+    const owed = () => ledgerOf(stack.world).restoring.owed;
+
+    test.each(["emptied", "copied", "written"] as const)("a revert returns to them, when %s", async (phase) => {
+      await interrupt(stack, restore(), phase);
+      expect(beforeRestore(stack.world)).not.toContain(owed().snapshot);
+      await stack.succeed(NO_REQUEST);
+      expect(writesIn(stack.world.data.base)).toBe(writes());
+      await stack.verifyHealthy();
+    });
+
+    test("the advice of a failed restore returns to them", async () => {
+      const { world } = stack;
+      world.jobs.isUnschedulable = (claims) => claims.includes("data-db-0") && claims.length > 1;
+      const { error } = await stack.up(restore());
+      const advised = /To return to it, set \S+: (\S+\.db)/.exec(error!)![1];
+      expect(beforeRestore(world)).not.toContain(advised);
+      world.jobs.isUnschedulable = () => false;
+      await stack.succeed({ restore: advised });
+      expect(writesIn(world.data.base)).toBe(writes());
+      await stack.verifyHealthy();
+    });
+
+    test("another snapshot is restored without losing them", async () => {
+      const { world } = stack;
+      await interrupt(stack, restore(), "emptied");
+      await stack.succeed({ restore: world.snapshots.ordinary[1] });
+      expect(writesIn(wayBack(world))).toBe(writes());
+      await stack.verifyHealthy();
+    });
+
+    test("they come from the third volume if the second is lost", async () => {
+      await interrupt(stack, restore(), "emptied");
+      stack.world.volumes.delete(Number(owed().from.at(-1)));
+      await stack.succeed(NO_REQUEST);
+      expect(writesIn(stack.world.data.base)).toBe(writes());
+      await stack.verifyHealthy();
+    });
+
+    test("a revert says so if all of their volumes are lost, and the next one returns to the first snapshot", async () => {
+      const { world } = stack;
+      await interrupt(stack, restore(), "emptied");
+      const [first] = beforeRestore(world);
+      for (const ordinal of [1, 2]) world.volumes.delete(ordinal);
+      expect((await stack.up(NO_REQUEST)).error).toContain(`the writes after ${first} were lost`);
+      await stack.succeed();
+      expect(world.data.base.origin).toBe(first);
+    });
   });
 
   test.each(["stopping", "emptied", "copied", "written"] as const)(

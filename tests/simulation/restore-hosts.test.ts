@@ -1,5 +1,6 @@
 import "./world/hosts/commands";
 import "./world/quick";
+import { HostError } from "../../engine/adapters/hosts/host-error";
 import { BACKED_UP } from "./world/hosts/restoring";
 import { HostsScenario } from "./world/hosts/scenario";
 import { liveOnHosts } from "./world/hosts/schedule";
@@ -56,6 +57,40 @@ test("a recovery keeps what clients write after a disk has returned", async () =
   expect(await ending({ recover: "db-1" })).toBe("succeeded");
   expect(acknowledged).toBeGreaterThan(before);
   expect(world.data.base.history[0]).toBeGreaterThanOrEqual(acknowledged);
+  scenario.verify();
+});
+
+test("the followers stop before the leader", async () => {
+  const { world, ending } = await backedUp();
+  const leader = world.raft.leader.name;
+  const stopped = new Map<string, number>();
+  for (const machine of world.machines) {
+    const run = machine.run.bind(machine);
+    machine.run = (command) => {
+      if (command[0] === "retire") stopped.getOrInsert(machine.name, world.now());
+      return run(command);
+    };
+  }
+  expect(await ending({ restore: world.machines[0].data.save("") })).toBe("succeeded");
+  expect([...stopped.keys()].at(-1)).toBe(leader);
+  expect(stopped.size).toBe(3);
+});
+
+test("a revert returns to the last writes before they are saved", async () => {
+  const { scenario, world, ending } = await backedUp();
+  const [first] = world.machines;
+  const restore = first.data.save("");
+  const { writeData } = first.data.commands;
+  let acknowledged = 0;
+  first.data.commands.writeData = () => {
+    acknowledged = world.raft.committed;
+    throw new HostError("Command", first.name, "no space left on device");
+  };
+  const advised = /To return to it, set \S+: (\S+\.db)/.exec(await ending({ restore }))![1];
+  expect(world.snapshots.files.has(advised)).toBe(false);
+  first.data.commands.writeData = writeData;
+  await scenario.until(BACKED_UP);
+  expect([world.data.base.origin, world.data.base.history[0]]).toEqual([advised, acknowledged]);
   scenario.verify();
 });
 

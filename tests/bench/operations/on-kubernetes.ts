@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { OWNER } from "../../../manifests";
 import { eventually } from "../../e2e/harness";
@@ -45,8 +46,18 @@ export function withCommand(lab: Lab, project: Cdk8sProject): Open {
           const command = ["npx", "pulumi-etcd-update", "--yes", "--apply", KUBECTL, ...flags];
           return (await project.run(["env", `KUBECONFIG=${kubeconfig}`, ...command])).ms;
         });
+      const create = (wish: Wish): Promise<number> =>
+        fromAfar(scenario, roundTripMs, async (_, kubeconfig) => {
+          project.setProps({ ...argsOf(scenario, wish), new: true });
+          const start = performance.now();
+          await project.run(["env", `KUBECONFIG=${kubeconfig}`, "sh", "-c", KUBECTL]);
+          await scenario.membersUp();
+          return performance.now() - start;
+        });
+      const exists = (): boolean => existsSync(join(project.folder, "etcd.lock.json"));
       return {
-        update,
+        // Only an update creates the users.
+        update: async (wish) => (exists() ? 0 : await create(wish)) + (await update(wish)),
         adopt: (wish) => project.shell("rm etcd.lock.json").then(() => update(wish, "--write-lock")),
       };
     });

@@ -17,6 +17,7 @@ import {
   tenRow,
   waitsRow,
 } from "../../bench/report/goals";
+import { OPERATIONS, operationRows, WAYS } from "../../bench/report/operations";
 import { FILES, page, publish, withFigures } from "../../bench/report/page";
 import { median, missedGoals } from "../../bench/report/results";
 import { readSettings } from "../../bench/settings";
@@ -125,6 +126,24 @@ test("the report shows what every client has lost", () => {
   expect(text).toContain(`| ${BUSY.ours} | 60 s | 6 | 2 | 1 | 3 | 30 | 8 | 4 | 9 ms | 0 | 5 |`);
   expect(text).toContain(`| ${SLOW_PROXY.longer} | 60 s | 6 | 7 |`);
   expect(text).toContain("takes 1.20 times as long");
+});
+
+test("an operation is compared with its time nearby, and a pause with a restart of all members", () => {
+  const { grow, restorePause, floor } = OPERATIONS;
+  const run = (growMs, pauseMs, floorMs) => ({ [grow]: growMs, [restorePause]: pauseMs, [floor]: floorMs });
+  const near = [run(9000, 8000, 4000), run(10_000, 8000, 4000), run(30_000, 8000, 4000)];
+  const rows = [
+    ...operationRows(WAYS.pulumi, { near, far: [run(13_100, 9000, 6000)] }),
+    ...operationRows(WAYS.hosts, { large: [run(50_000, 21_000, 10_000)] }),
+  ];
+  const text = page(rows.map((row) => ({ ...row, commit: "a", machine: "a laptop" })));
+  expect(text).toContain(
+    [
+      `| ${grow} | 10.0 s | 13.1 s (**1.31**) | - | - | - | - | - | - | 50.0 s |`,
+      `| ${restorePause} | 8.0 s (2.00) | 9.0 s (1.50) | - | - | - | - | - | - | 21.0 s (**2.10**) |`,
+      `| ${floor} | 4.0 s | 6.0 s | - | - | - | - | - | - | 10.0 s |`,
+    ].join("\n"),
+  );
 });
 
 test("the README and the report show the recorded results", () => {

@@ -102,7 +102,7 @@ export class SimulatedKube implements KubePort {
     else if (options.fieldManager === "pulumi-etcd-next-volume") this.world.volumes.hold(object);
     else if (kind === "PersistentVolumeClaim" && object.spec) this.world.volumes.resize(object);
     else if (kind === "PersistentVolumeClaim") this.world.volumes.mark(object);
-    else if (kind === "Job") this.world.jobs.start(frozen(object));
+    else if (kind === "Job") this.world.jobs.start(this.created(object));
     else throw new Error(`the simulated world knows no ${kind}`);
     return frozen(object);
   }
@@ -292,6 +292,11 @@ export class SimulatedKube implements KubePort {
   }
 
   async tryEviction() {}
+
+  private created(object: KubeObject): KubeObject {
+    const creationTimestamp = new Date(this.world.now()).toISOString();
+    return frozen({ ...object, metadata: { ...object.metadata, creationTimestamp } });
+  }
 
   async deletePod(_namespace: string, name: string, uid: string) {
     const pod = this.world.pods.find((candidate) => candidate.name === name && candidate.uid === uid);

@@ -56,8 +56,8 @@ test.each([
 
 /** The workload is applied to stop the members and to start the first, so the second part is the outage. */
 test.each([
-  ["a restore", (stack) => ({ restore: stack.snapshot() }), [67, 28, 163]],
-  ["a recovery", (stack) => stack.harm("lost", 0, 2) ?? { recover: "db-1" }, [73, 30, 156]],
+  ["a restore", (stack) => ({ restore: stack.snapshot() }), [67, 26, 161]],
+  ["a recovery", (stack) => stack.harm("lost", 0, 2) ?? { recover: "db-1" }, [73, 29, 154]],
 ])("%s waits for few round trips before, during and after the outage", async (_, ask, limits) => {
   const stack = await Stack.running({ tls: true });
   const trips = await roundTrips(stack.scenario, specOf({ ...stack.config, ...ask(stack) }));

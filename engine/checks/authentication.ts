@@ -1,4 +1,4 @@
-import { type CodedProblem, certificateOf, codedProblem, type EtcdSpec, maintainsUsers } from "../../config";
+import { type CodedProblem, certificateOf, codedProblem, type EtcdSpec, keyName, maintainsUsers } from "../../config";
 import { quote } from "../../manifests";
 import {
   AUTH_PATH,
@@ -80,7 +80,7 @@ function userProblem(spec: EtcdSpec, answer: Answer): CodedProblem | undefined {
     code: "ETCD_AUTH_FAILED",
     path: AUTH_PATH,
     rule: `is required, because etcd's authentication is on (${why})`,
-    fix: `Name a Secret in namespace ${namespace} with a user that has the root role: ${makeSecret(namespace)}`,
+    fix: `Name a Secret in namespace ${namespace} with a user that has the root role: ${makeSecret(namespace)}. To turn authentication off, also set ${keyName("auth.enabled")} to false, and remove both keys after that update`,
   };
 }
 

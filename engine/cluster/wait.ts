@@ -9,8 +9,8 @@ export class DeadlineError extends CodedError {
 
 const SHORTEST_PAUSE_MS = 40;
 
-/** For the waits during which clients have no service. */
-export const URGENT = { intervalMs: 100 };
+/** For waits that often keep clients without service. A long one spares the API server, at 2 % of its time or less. */
+export const URGENT = { intervalMs: (waitedMs: number): number => Math.min(Math.max(100, waitedMs / 50), 1000) };
 
 /** Most waits finish before they first check for work in progress. */
 const WORK_INTERVAL_MS = 10_000;
@@ -30,7 +30,7 @@ export interface WaitOptions {
   clock: Pick<Clock, "monotonic" | "paused" | "sleep">;
   deadlineMs: number;
   /** The time from the start of one call of `look` to the next, in milliseconds, so that distance adds no delay. */
-  intervalMs?: number | (() => number);
+  intervalMs?: number | ((waitedMs: number) => number);
   /** Replaces the pause if it can tell when to look again. Resolves to false if it cannot. */
   nextChange?: (() => Promise<boolean>) | undefined;
   /** Whether the wait is usually shorter than one interval. If so, polling starts with shorter intervals. */
@@ -101,7 +101,7 @@ export async function waitFor<T>(options: WaitOptions, look: Poll<T>): Promise<T
       explainAt = now() + EXPLAIN.everyMs;
     }
     const share = Math.max(SHORTEST_PAUSE_MS, Math.round((now() - start) / 8));
-    const interval = typeof intervalMs === "number" ? intervalMs : intervalMs();
+    const interval = typeof intervalMs === "number" ? intervalMs : Math.round(intervalMs(now() - start));
     // A failing server gets the whole interval to recover.
     const spentMs = cause ? 0 : clock.monotonic() - lookedAt;
     const pauseMs = Math.max(Math.min(interval, SHORTEST_PAUSE_MS), interval - spentMs);

@@ -214,3 +214,14 @@ test("the preview of new users knows all that the workload is made from", async 
     expect([predicted.trustRevision, predicted.spec.podDefaults]).toEqual([trustRevision, spec.podDefaults]);
   }
 });
+
+test("removing `auth` together with TLS is refused, and the advice turns authentication off", async () => {
+  const scenario = await settled();
+  await scenario.once(specWith({ enabled: true, users: [APP] }));
+  await expect(scenario.once(plainSpec())).rejects.toThrow("also set etcd:auth.enabled to false, and remove both keys");
+  await scenario.once({ ...plainSpec(), auth: { secretName: "etcd-root", enabled: false } });
+  await scenario.once(plainSpec());
+  scenario.checkReached(plainSpec());
+  await scenario.checkQuiet(plainSpec());
+  scenario.verify();
+});

@@ -1,5 +1,5 @@
 import { KubeError, reasonOfStatus } from "../../../../engine/adapters/kubernetes/error";
-import { DeadlineError, FatalError, overdue, waitFor } from "../../../../engine/cluster/wait";
+import { DeadlineError, FatalError, overdue, URGENT, waitFor } from "../../../../engine/cluster/wait";
 import { type Clock, Failure, type FailureKind } from "../../../../engine/ports";
 
 function clock(): Pick<Clock, "monotonic" | "sleep"> & { slept: number[] } {
@@ -135,4 +135,11 @@ test.each([
   const failureCode = more === 0 ? "ETCD_TOO_LARGE" : "ETCD_KUBE_ERROR";
   await expect(waitFor(options(), write)).rejects.toMatchObject({ failureCode });
   expect(write).toHaveBeenCalledTimes(1 + more);
+});
+
+test("an urgent wait polls less often as it goes on", async () => {
+  const given = options({ ...URGENT, deadlineMs: 600_000 });
+  await waitFor(given, async () => (given.clock.monotonic() < 300_000 ? "not yet" : { done: undefined }));
+  const { slept } = given.clock;
+  expect([slept[0], slept[49], slept.at(-1)]).toEqual([100, 100, 1000]);
 });

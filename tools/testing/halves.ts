@@ -17,7 +17,6 @@ export const FIRST_HALF: Record<string, Suite> = {
   lint: SUITES.lint!,
   typecheck: SUITES.typecheck!,
   unit: quickUnit,
-  slow: slowUnit,
   main: { files: [MAIN_JOB], run: (files) => endToEnd(files, { tools: ["etcd-writer"], testImages: false }) },
 };
 
@@ -27,6 +26,7 @@ const folder = `${process.env.PULUMI_ETCD_E2E_FOLDER ?? join(repository, "node_m
 /** `make test-rest` */
 export const SECOND_HALF: Record<string, Suite> = {
   simulation: simulation("simulation"),
+  slow: slowUnit,
   programs,
   hosts,
   // The adapters mostly wait, and the machines have their own network.

@@ -44,8 +44,9 @@ describe("the halves of CI", () => {
     expect([...first, ...second].sort()).toEqual(["lint", "typecheck", ...files].sort());
   });
 
-  test("the first has all unit tests, some of the simulation, and only one file that needs tools", () => {
-    expect(first).toEqual(expect.arrayContaining([...filesOf("unit/**/*"), "tests/simulation/faults.test.ts"]));
+  test("the first has unit tests, some of the simulation, and only one file that needs tools", () => {
+    const some = [...filesOf("unit/engine/safety/*"), "tests/simulation/faults.test.ts"];
+    expect(first).toEqual(expect.arrayContaining(some));
     const others = first.filter((piece) => !/^tests\/(unit|simulation)\//.test(piece));
     expect(others).toEqual(["lint", "typecheck", "tests/e2e/three-members.test.ts"]);
   });

@@ -9,11 +9,14 @@ export function cleanScript({ name }: MemberSpec, deadlineSeconds: number): stri
   return `find . -maxdepth 1 -name '${name}-*.unverified*' -mmin +${minutes} -exec rm -f {} +`;
 }
 
-/** Checks `$file`. A snapshot ends with the SHA-256 of the rest, which etcd compares only in a restore. */
+/**
+ * Checks `$file`. A snapshot is whole pages and their SHA-256, which etcd compares only in a restore. BusyBox's `wc -c` and
+ * `head -c` would each take 10 s for a GB.
+ */
 export const CHECKSUM = [
-  'size=$(wc -c < "$file")',
-  'sum=$(head -c $((size - 32)) "$file" | sha256sum | cut -c1-64)',
-  `[ "$sum" = "$(tail -c 32 "$file" | od -An -v -tx1 | tr -d ' \\n')" ] ||`,
+  'size=$(stat -c %s "$file")',
+  'sum=$(dd if="$file" bs=4096 count=$((size / 4096)) 2>/dev/null | sha256sum | cut -c1-64)',
+  `[ $((size % 4096)) = 32 ] && [ "$sum" = "$(tail -c 32 "$file" | od -An -v -tx1 | tr -d ' \\n')" ] ||`,
   '  { rm -f "$file"; echo "the checksum of the new snapshot is wrong"; exit 1; }',
 ];
 

@@ -6,7 +6,9 @@ const { Etcd3 } = require("etcd3");
 const [urls, bytes, prefix = "", ...files] = process.argv.slice(2);
 const [rootCertificate, certChain, privateKey] = files.map((file) => readFileSync(file));
 const credentials = rootCertificate && { credentials: { rootCertificate, certChain, privateKey } };
-const client = new Etcd3({ hosts: urls.split(","), ...credentials });
+// Node refuses an IP address as the server name.
+const grpcOptions = /^https:\/\/[\d.]+:/.test(urls) ? { "grpc.ssl_target_name_override": "localhost" } : {};
+const client = new Etcd3({ hosts: urls.split(","), grpcOptions, ...credentials });
 const value = randomBytes(64 * 1024);
 let next = 0;
 

@@ -134,7 +134,9 @@ case $command in
 esac
 `;
 
-  const GOOD = Buffer.concat([Buffer.from("data"), createHash("sha256").update("data").digest()]);
+  const PAGES = Buffer.alloc(2 * 4096, "data");
+  const SUM = createHash("sha256").update(PAGES).digest();
+  const GOOD = Buffer.concat([PAGES, SUM]);
   const newFolder = () => mkdtempSync(join(tmpdir(), "snapshots-"));
 
   /** Runs the script of a container in a folder with these files. `age`: in minutes. Returns the files afterwards. */
@@ -225,8 +227,10 @@ esac
     expect(after).toEqual(expect.arrayContaining([...left, expect.stringMatching(/Z-[0-9a-f]{8}\.db$/)]));
   });
 
-  test("delete nothing for a snapshot with a wrong checksum", () => {
-    const content = Buffer.concat([Buffer.from("X"), GOOD.subarray(1)]);
+  test.each([
+    ["a changed byte", Buffer.concat([Buffer.from("X"), GOOD.subarray(1)])],
+    ["a byte after its last page", Buffer.concat([PAGES, Buffer.from("X"), SUM])],
+  ])("delete nothing for a snapshot with %s", (_, content) => {
     expect(run("keep", keeping({ count: 1 }), { [old(1)]: 9, ...FRESH }, { content })).toEqual({
       code: 1,
       left: [old(1)],

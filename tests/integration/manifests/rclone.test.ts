@@ -13,7 +13,7 @@ import { TestAuthority } from "../adapters/etcd/tls-material";
 type Json = any;
 
 const RCLONE = process.env.PULUMI_ETCD_RCLONE;
-const DATA = Buffer.from("the password of every customer");
+const DATA = Buffer.alloc(4096, "the password of every customer");
 const SNAPSHOT = Buffer.concat([DATA, createHash("sha256").update(DATA).digest()]);
 
 (RCLONE ? describe : describe.skip)("Debian's rclone, with encryption, and a WebDAV server with a private CA", () => {

@@ -102,12 +102,7 @@ function isOlder({ recordedWith }: RecordedState, release: string): boolean {
  * reissued. The last container of a backup has another script, and the first that connects waits longer. No member runs these.
  */
 function taken({ type, inputs = {} }: RecordedResource, state: RecordedState): Properties {
-  if (!isOlder(state, "0.6.0")) return inputs;
-  if (type.endsWith(":Certificate")) {
-    const { labels: _, ...metadata } = inputs.metadata as Properties;
-    return { ...inputs, metadata };
-  }
-  if (type.endsWith(":CronJob")) {
+  if (type.endsWith(":CronJob") && isOlder(state, "0.8.0")) {
     const cronJob = structuredClone(inputs);
     const {
       containers: [last],
@@ -119,6 +114,11 @@ function taken({ type, inputs = {} }: RecordedResource, state: RecordedState): P
     );
     Object.assign(last, { command: expect.any(Array), env: expect.arrayContaining(last.env) });
     return cronJob;
+  }
+  if (!isOlder(state, "0.6.0")) return inputs;
+  if (type.endsWith(":Certificate")) {
+    const { labels: _, ...metadata } = inputs.metadata as Properties;
+    return { ...inputs, metadata };
   }
   if (!type.endsWith(":StatefulSet")) return inputs;
   const copy = structuredClone(inputs) as { metadata: { annotations: Record<string, string> } };

@@ -12,14 +12,15 @@ const TOGETHER_MS = 20;
 
 /** Reads the members' metrics ports, which answer without TLS, even before a member knows a leader. */
 export class MetricsClient {
-  readonly #idle = new Map<string, { stream: Duplex; timer: NodeJS.Timeout }>();
+  /** The oldest first. A pod can have several, because two pages are often read at once. */
+  readonly #idle: { key: string; stream: Duplex; timer: NodeJS.Timeout }[] = [];
   readonly #running = new Map<string, { page: Promise<string>; at: number }>();
 
   constructor(private readonly transport: Transport) {}
 
   /** @throws EtcdError with code `UNAVAILABLE` */
   read(pod: PodAddress, path: string, deadlineMs: number): Promise<string> {
-    const key = keyOf(pod, path);
+    const key = `${keyOf(pod)} ${path}`;
     const running = this.#running.get(key);
     if (running && performance.now() - running.at <= TOGETHER_MS) return running.page;
     const page = this.#read(pod, path, deadlineMs).finally(() => {
@@ -30,7 +31,7 @@ export class MetricsClient {
   }
 
   async #read(pod: PodAddress, path: string, deadlineMs: number): Promise<string> {
-    const key = keyOf(pod, path);
+    const key = keyOf(pod);
     const ask = async (stream: Duplex): Promise<string> => {
       try {
         if (!stream.writable) throw new Error("the connection was closed");
@@ -54,16 +55,16 @@ export class MetricsClient {
   }
 
   #take(key: string): Duplex | undefined {
-    const kept = this.#idle.get(key);
-    this.#idle.delete(key);
-    clearTimeout(kept?.timer);
-    return kept?.stream.off("end", close);
+    const kept = this.#idle.find((each) => each.key === key);
+    if (!kept) return undefined;
+    this.#idle.splice(this.#idle.indexOf(kept), 1);
+    clearTimeout(kept.timer);
+    return kept.stream.off("end", close);
   }
 
   #keep(key: string, stream: Duplex): void {
-    this.#take(key)?.destroy();
     stream.on("end", close).resume();
-    this.#idle.set(key, { stream, timer: setTimeout(() => this.#take(key)?.destroy(), IDLE_MS).unref() });
+    this.#idle.push({ key, stream, timer: setTimeout(() => this.#take(key)?.destroy(), IDLE_MS).unref() });
   }
 }
 
@@ -72,7 +73,6 @@ function close(this: Duplex): void {
   this.destroy();
 }
 
-/** Two pages are often read at once, so each has its own connection. */
-function keyOf({ namespace, pod, uid }: PodAddress, path: string): string {
-  return `${namespace}/${pod}/${uid} ${path}`;
+function keyOf({ namespace, pod, uid }: PodAddress): string {
+  return `${namespace}/${pod}/${uid}`;
 }

@@ -2,6 +2,8 @@ import { foreignContent } from "../world/data/content";
 import { BACKUP, lose, quota, restore, store } from "./data";
 import { ALL, MIB, memory, type Operator, type Stories } from "./operator";
 
+const wayBackIn = (advice) => /To return to it, set etcd:backup\.restore\.snapshot: (\S+)/.exec(advice)[1];
+
 export const RESTORES: Stories = {
   ETCD_RESTORE_FAILED: {
     async "the snapshot is damaged, and another is named"(operator) {
@@ -65,9 +67,27 @@ export const RESTORES: Stories = {
       await operator.begin(BACKUP);
       operator.world.snapshots.files.set("other.db", foreignContent());
       operator.world.kubelet.fatalFlags.add("--name=$(POD_NAME)");
-      await operator.fails(restore("other.db"));
-      operator.world.kubelet.fatalFlags.clear();
-      await operator.succeeds(restore(operator.world.snapshots.saved.name));
+      const advice = await operator.fails(restore("other.db"));
+      const { world } = operator;
+      const { onStep } = world;
+      // If the member started earlier, clients would write to it.
+      world.onStep = () => {
+        onStep();
+        if (world.pods.length === 0) world.kubelet.fatalFlags.clear();
+      };
+      await operator.succeeds(restore(wayBackIn(advice)));
+    },
+    async "the first member starts while the operator goes back, and the update is run again"(operator) {
+      await operator.begin(BACKUP);
+      operator.world.snapshots.files.set("other.db", foreignContent());
+      operator.world.kubelet.fatalFlags.add("--name=$(POD_NAME)");
+      const advice = await operator.fails(restore("other.db"));
+      const { faults } = operator.scenario;
+      faults.onCall = () => {
+        if (operator.world.jobs.all.size > 0) operator.world.kubelet.fatalFlags.clear();
+      };
+      expect(await operator.fails(restore(wayBackIn(advice)))).toMatch(/clients have written.*Run the update again/);
+      await operator.succeeds();
     },
   },
 };

@@ -17,11 +17,17 @@ export class RoundTrips {
   private holdsLease = false;
 
   get all() {
-    const texts = this.runs.map(String);
-    const distinct = this.runs.filter(
-      (_, index) => !texts.slice(Math.max(0, index - CYCLE), index).includes(texts[index]),
-    );
+    const distinct = this.runs.filter((_, index) => !this.isRepetition(index));
     return distinct.flatMap((run, index) => run.slice(index === 0 ? 0 : 1));
+  }
+
+  /** Which questions fall into one poll is a matter of timing, so a poll that only combines earlier ones adds nothing. */
+  private isRepetition(index) {
+    const run = this.runs[index];
+    const recent = this.runs.slice(Math.max(0, index - CYCLE), index);
+    if (recent.some((earlier) => String(earlier) === String(run))) return true;
+    const polls = recent.slice(recent.findLastIndex((earlier) => earlier[0] !== run[0]) + 1).flat();
+    return polls.length > 0 && run.every((trip) => polls.includes(trip));
   }
 
   pause() {

@@ -75,8 +75,8 @@ const ON_HOSTS = { ca: "a", backup: true };
 const [THREE, FIVE] = [{ ...ON_HOSTS, hosts: [0, 1, 2] }, ON_HOSTS];
 
 test.each([
-  ["a rolling restart", 3, [ON_HOSTS], () => ({ ...ON_HOSTS, snapshotCount: 7 }), /activate/, [38, 26, 29, 25]],
-  ["3 to 5 members", 5, [FIVE, THREE], () => FIVE, CHANGE_OF_MEMBERS, [29, 45, 15, 39, 33]],
+  ["a rolling restart", 3, [ON_HOSTS], () => ({ ...ON_HOSTS, snapshotCount: 7 }), /activate/, [38, 23, 26, 22]],
+  ["3 to 5 members", 5, [FIVE, THREE], () => FIVE, CHANGE_OF_MEMBERS, [29, 32, 15, 18, 33]],
   ["5 to 3 members", 5, [FIVE], () => THREE, CHANGE_OF_MEMBERS, [38, 22, 39]],
   [
     "a replacement",
@@ -84,7 +84,7 @@ test.each([
     [ON_HOSTS],
     () => ({ ...ON_HOSTS, more: { rollout: { replace: "db-1" } } }),
     CHANGE_OF_MEMBERS,
-    [37, 21, 59, 29],
+    [37, 21, 35, 29],
   ],
   [
     "a restore",
@@ -92,7 +92,7 @@ test.each([
     [ON_HOSTS],
     (world) => ({ ...ON_HOSTS, restore: world.machines[0].data.save("") }),
     /activate/,
-    [70, 35, 40, 58, 63],
+    [70, 15, 40, 53, 43],
   ],
   [
     "a recovery",
@@ -100,7 +100,7 @@ test.each([
     [ON_HOSTS],
     (world) => ({ ...ON_HOSTS, recover: loseAllBut(world, 1) }),
     /activate/,
-    [76, 36, 33, 58, 70],
+    [76, 16, 33, 53, 49],
   ],
 ])("on hosts, %s waits for few round trips", async (_, machines, before, ask, end, limits) => {
   const scenario = new HostsScenario(machines, [1000]);

@@ -17,12 +17,8 @@ const PROJECTS = {
   install: ["integration/install/"],
   fetch: ["integration/fetch/"],
   programs: ["integration/"],
-  // The part of the simulation in `make test`. It should end within the waits of the end-to-end file beside it.
-  sample: [
-    "simulation/(faults|faults-reissue|faults-sources|regressions|checks-can-fail|memoized)\\.test",
-    "simulation/(applications|first-install|issuer-habits|leases|pause-hosts|paused-ca|users)\\.test",
-    "simulation/(data|data-checks-can-fail|restore|undisturbed)\\.test",
-  ],
+  // The part of the simulation in `make test`. With `unit`, it should end within the waits of the end-to-end file beside it.
+  sample: ["simulation/(faults|regressions|checks-can-fail|leases|users|restore|data-checks-can-fail)\\.test"],
   simulation: ["simulation/"],
   slow: [
     "unit/components/(engine-log|new-keys|recorded-states|resource-options|outputs/every-key)",

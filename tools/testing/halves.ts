@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { repository } from "../cluster/clone.ts";
 import { sum } from "../tally.ts";
 import { endToEnd } from "./end-to-end.ts";
-import { adapters, hosts, programs, quickUnit, simulation, slowUnit } from "./projects.ts";
+import { adapters, hosts, inTheWaits, programs, simulation, slowUnit } from "./projects.ts";
 import type { Suite } from "./suite.ts";
 import { SUITES } from "./suites.ts";
 
@@ -13,10 +13,9 @@ const MAIN_JOB = "tests/e2e/three-members.test.ts";
 
 /** `make test` */
 export const FIRST_HALF: Record<string, Suite> = {
-  simulation: simulation("sample"),
   lint: SUITES.lint!,
   typecheck: SUITES.typecheck!,
-  unit: quickUnit,
+  unit: inTheWaits("unit tests and a sample of the simulation", "unit", "sample"),
   main: { files: [MAIN_JOB], run: (files) => endToEnd(files, { tools: ["etcd-writer"], testImages: false }) },
 };
 

@@ -81,7 +81,7 @@ export const allCores = "--maxWorkers=100%";
 
 export const SIMULATION_HANGS_MS = 1_800_000;
 
-/** Arguments with which Jest's default timeout counts CPU time. A test that hangs ends after `hangsAfterMs`. */
+/** Arguments with which Jest's timeouts count CPU time. A test that hangs ends after `hangsAfterMs`. */
 export function byProcessorTime(hangsAfterMs: number): string[] {
   return [allCores, "--env=./tests/processor-limit.js", `--testTimeout=${hangsAfterMs}`];
 }

@@ -19,14 +19,16 @@ export const slowUnit: Suite = ofProjects(["slow"], (selection) =>
   jest("slow unit tests", [...selection, "--silent", allCores], process.env, { esModules: false }),
 );
 
-/** Its time is virtual and it waits for nothing, so it can fill the moments in which other suites wait for members. */
-export function simulation(...names: string[]): Suite {
+/** These projects wait for nothing, so they can fill the moments in which other suites wait for members. */
+export function inTheWaits(title: string, ...names: string[]): Suite {
   const options = ["--silent", ...byProcessorTime(SIMULATION_HANGS_MS)];
   const suite = ofProjects(names, (selection, behind) =>
-    jest("simulated world", [...selection, ...options], process.env, { behind, esModules: false }),
+    jest(title, [...selection, ...options], process.env, { behind, esModules: false }),
   );
   return { ...suite, fillsWaits: true };
 }
+
+export const simulation = (...names: string[]): Suite => inTheWaits("simulated world", ...names);
 
 export const programs: Suite = ofProjects(["programs"], async (selection) => {
   await ensureTools(integrationTools);

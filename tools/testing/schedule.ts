@@ -6,7 +6,7 @@ import type { Suite } from "./suite.ts";
 
 type Named = [name: string, suite: Suite];
 
-/** Runs the suites in turn, but for the simulation, which gets the CPU time that the suites after it leave. */
+/** Runs the suites in turn, but for the one that `fillsWaits`, which gets the CPU time that the suites after it leave. */
 export async function runAll(suites: Named[], isRelease: boolean): Promise<Tally> {
   if (isRelease) Object.assign(process.env, { PULUMI_ETCD_E2E_FULL: "1", PULUMI_ETCD_E2E_ROWS: "" });
   const run = ([name, suite]: Named, behind?: Promise<unknown>): Promise<Tally> =>

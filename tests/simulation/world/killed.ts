@@ -10,14 +10,14 @@ export interface Kill {
 const strideOf = (release: number, ci: number): number =>
   process.env.ROLLOUT_SCHEDULES ? 1 : process.env.PULUMI_ETCD_E2E_FULL ? release : ci;
 
-export const QUICK_STRIDE = strideOf(3, 11);
+export const QUICK_STRIDE = strideOf(3, 23);
 
 /** An update through a lock file makes several times as many changes. */
-export const GITOPS_STRIDE = strideOf(13, 29);
+export const GITOPS_STRIDE = strideOf(13, 61);
 
 /**
  * Kills the engine around its first change, its second, and so on until it ends before the kill comes. Returns the number of
- * changes. `stride`: only around every so many, and around the last.
+ * changes. `stride`: only around every so many, and on the way to the last, which is found by halving.
  */
 export async function killEverywhere(
   live: (kill: Kill) => Promise<{ failures: string[] }>,
@@ -33,7 +33,10 @@ export async function killEverywhere(
   };
   let end = 0;
   while (await isKilledAround(end)) end += stride;
-  const skippedFrom = Math.max(0, end - stride + 1);
-  while (end > skippedFrom && !(await isKilledAround(end - 1))) end -= 1;
+  for (let last = Math.max(-1, end - stride); end - last > 1;) {
+    const middle = (last + end) >> 1;
+    if (await isKilledAround(middle)) last = middle;
+    else end = middle;
+  }
   return end;
 }

@@ -6,8 +6,8 @@ import { type Change, type Schedule, schedule } from "./schedule";
 import { SIZE_FAULTS } from "./sizes";
 import { Tally } from "./tally";
 
-/** `.ci/run` takes a fifth of what a release tries. */
-export const THINNING = process.env.PULUMI_ETCD_E2E_FULL || process.env.ROLLOUT_SCHEDULES ? 1 : 5;
+/** `.ci/run` takes a tenth of what a release tries. */
+export const THINNING = process.env.PULUMI_ETCD_E2E_FULL || process.env.ROLLOUT_SCHEDULES ? 1 : 10;
 
 /** In each of the files that search. `make simulate` searches longer. */
 const SCHEDULES = 200;

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { failedDials, register } from "../../../../engine/members";
-import { describeWithEtcd } from "./etcd-process";
+import { describeWithEtcd, RELEASES } from "./etcd-process";
 import { freePort } from "./free-port";
 import { PlainMembers } from "./plain-members";
 
@@ -12,7 +12,7 @@ const clusterOf = ({ etcd }) => ({
   roundTrips: (address) => etcd.roundTrips(address, 3000),
 });
 
-for (const binary of ["etcd", "etcd-3.6", "etcd-3.5"])
+for (const binary of RELEASES)
   describeWithEtcd(
     `dials between members of ${binary}`,
     () => {

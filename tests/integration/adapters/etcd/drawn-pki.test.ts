@@ -76,7 +76,7 @@ describeWithEtcd("the checks of certificates", () => {
 
   test(`agree with real handshakes, for changes between drawn PKIs (ROLLOUT_SEED=${fc.readConfigureGlobal().seed})`, async () => {
     const drawn = await fc.sample(fc.record({ old: pkiShapes, next: pkiShapes, keepsSubjects: fc.boolean() }), {
-      numRuns: 50,
+      numRuns: process.env.PULUMI_ETCD_E2E_FULL ? 50 : 20,
       plugins: [fc.unbiased()],
     });
     const changes = drawn.map((shape, n) => ({

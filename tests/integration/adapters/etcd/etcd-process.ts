@@ -8,6 +8,9 @@ import { freePort } from "./free-port";
 /** The etcd of the default release, and of the releases before it. */
 export type EtcdBinary = "etcd" | "etcd-3.6" | "etcd-3.5";
 
+/** For slow tests: a release runs them on every minor version, and `.ci/run` on the newest. */
+export const RELEASES: EtcdBinary[] = process.env.PULUMI_ETCD_E2E_FULL ? ["etcd", "etcd-3.6", "etcd-3.5"] : ["etcd"];
+
 /**
  * Path of the etcd to test with: `ETCD_BINARY`, which `.ci/run` sets, or the one on PATH. The variables for older
  * releases are `ETCD_BINARY_3_6` and `ETCD_BINARY_3_5`.

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { describeWithEtcd, type EtcdBinary, findEtcd } from "./etcd-process";
+import { describeWithEtcd, findEtcd, RELEASES } from "./etcd-process";
 import { HashedMembers } from "./hashed-members";
 
 jest.setTimeout(120_000);
@@ -23,11 +23,8 @@ function revisionKey(main: bigint, sub = 0n): Buffer {
   return key;
 }
 
-describe.each<[EtcdBinary, EtcdBinary | undefined]>([
-  ["etcd", undefined],
-  ["etcd-3.6", "etcd"],
-  ["etcd-3.5", "etcd-3.6"],
-])("%s", (binary, next) => {
+describe.each(RELEASES)("%s", (binary) => {
+  const next = RELEASES[RELEASES.indexOf(binary) - 1];
   describeWithEtcd(
     "the comparison of three members",
     () => {

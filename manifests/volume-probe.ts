@@ -12,8 +12,11 @@ const PROBE = "volume-probe";
 type Amounts = Record<string, string>;
 type Resources = { requests?: Amounts; limits?: Amounts };
 
-/** Enough for an etcd without data. The nodes and the quota need no capacity for an extra member. */
-const ENOUGH: Amounts = { cpu: "100m", memory: "128Mi", "ephemeral-storage": "64Mi" };
+/**
+ * Enough for an etcd without data, whose two log files of 64 MB count as memory on a tmpfs. The nodes and the quota need no
+ * capacity for an extra member.
+ */
+const ENOUGH: Amounts = { cpu: "100m", memory: "256Mi", "ephemeral-storage": "64Mi" };
 
 /** A standalone etcd that serves only its own pod. A member that ever gets this volume ignores the probe's data. */
 const WRITER = {

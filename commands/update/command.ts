@@ -11,7 +11,7 @@ import { stackSource } from "../synth/locked";
 import { connect } from "./connect";
 import type { Operator } from "./ports";
 import { ApplyCommand, readApp } from "./shell";
-import { ask, Terminal } from "./terminal";
+import { ask, onInterruption, Terminal } from "./terminal";
 import { update } from "./update";
 
 const USAGE = `Usage:
@@ -69,8 +69,10 @@ async function updateCluster(args: string[], streams: Streams): Promise<void> {
   );
   const terminal = new Terminal(streams);
   const apply = values.apply === undefined ? undefined : new ApplyCommand(values.apply);
+  let stopListening: (() => void) | undefined;
   try {
     const source = sourceOf(values);
+    if (!values.preview) stopListening = onInterruption(() => terminal.interrupted());
     const { ports, server } = connect(terminal);
     const operator = { ...operatorOf(source, terminal, apply, values.yes === true), server, timeoutMs };
     const hasWork = await update(ports, operator, source, {
@@ -89,6 +91,7 @@ async function updateCluster(args: string[], streams: Streams): Promise<void> {
       error instanceof ConfigError || error instanceof Refusal || codeOf(error) !== "ETCD_UNEXPECTED";
     throw isExpectedError ? new UserError(failureText(error)) : error;
   } finally {
+    stopListening?.();
     apply?.stop();
     restoreTerms();
   }

@@ -4,10 +4,13 @@ import { type access, doneText } from "../../engine/driver";
 import type { ReportPort, StepReport } from "../../engine/ports";
 import { type Streams, UserError } from "../shared";
 
+const WHILE_STOPPED = ["stop", "check-unused", "delete-volume", "write", "start", "resume"];
+
 /** Prints the plan and each step as a line, which suits both a terminal and the log of a CI job. */
 export class Terminal implements ReportPort, access.PlanReport {
   private readonly warned = new Set<string>();
   private last = "";
+  private areStopped = false;
 
   constructor(private readonly streams: Streams) {}
 
@@ -16,6 +19,7 @@ export class Terminal implements ReportPort, access.PlanReport {
   }
 
   begin({ step, place }: StepReport): void {
+    this.areStopped = (step.during === "restore" || step.during === "recover") && WHILE_STOPPED.includes(step.kind);
     if (place) this.progress(`restarting ${step.member} (${place.turn} of ${place.of})`);
   }
 
@@ -32,10 +36,29 @@ export class Terminal implements ReportPort, access.PlanReport {
     this.plan([line]);
   }
 
+  /** What the user must know if a signal ends the update. */
+  interrupted(): void {
+    const outage = this.areStopped ? " Until then, the members may stay stopped." : "";
+    const text = `The update was interrupted. Run it again: it finishes, or rolls back if you have reverted the config.${outage}`;
+    this.streams.error(`${wrap(text)}\n`);
+  }
+
   warn(line: string): void {
     if (!this.warned.has(line)) this.streams.error(`${wrap(`warning: ${line}`)}\n`);
     this.warned.add(line);
   }
+}
+
+/** Calls `explain` before Ctrl-C or SIGTERM ends the process. Returns a function that stops listening. */
+export function onInterruption(explain: () => void): () => void {
+  const forget = (): void => void process.off("SIGINT", end).off("SIGTERM", end);
+  const end = (signal: NodeJS.Signals): void => {
+    forget();
+    explain();
+    process.kill(process.pid, signal);
+  };
+  process.on("SIGINT", end).on("SIGTERM", end);
+  return forget;
 }
 
 /** Throws `UserError` unless the user types yes. */

@@ -78,7 +78,10 @@ function others({ pods }: Members, ordinal: number): LivePod[] {
   return pods.filter((pod) => pod.ordinal !== ordinal);
 }
 
-/** How far a learner is behind the leader; undefined if it has caught up. */
+/**
+ * How far a learner is behind the leader; undefined if it has caught up and serves its client port. That can take another
+ * 7 s, and `/readyz` does not wait for it, so the Service would send clients to a port that lets them wait.
+ */
 async function lagOf(
   cluster: Cluster,
   ordinal: number,
@@ -88,8 +91,14 @@ async function lagOf(
   const leader = [...pods, ...(await cluster.oldPods())].find((pod) => pod.name === name);
   if (!learner || !leader)
     return `${learner ? "the leader" : memberName(cluster.spec, ordinal)} has no ${cluster.platform.words.pod}`;
-  // A learner issues no auth tokens and does not answer without one, so rely on etcd's own check at promotion.
-  if (cluster.signsIn) return learner.exit ? withAdvice(cluster, learner) : undefined;
+  // A learner issues no auth tokens and tells no status without one, so etcd's own check at promotion judges its lag.
+  if (cluster.signsIn) {
+    const address = await cluster.address(learner);
+    const isSilent =
+      learner.exit ??
+      (await cluster.ports.etcd.probe(address, CALL_DEADLINE_MS, { protocol: "grpc" })) === "unreachable";
+    return isSilent ? withAdvice(cluster, learner, "it does not serve clients yet") : undefined;
+  }
   const { raftIndex } = await cluster.status(leader);
   // Query the learner directly: its pod is not Ready until it is promoted.
   const answer = await cluster.status(learner).catch((error: unknown) => expected(error, "no-answer").message);

@@ -86,11 +86,15 @@ function notesFor({ restore, goal, first, answers, serves }: RestoreState, spec:
     : `the cluster continues with the data of ${withoutToken(goal)} alone`;
   const note = `${from}: once the members stop, clients fail until ${memberName(spec, first)} serves it`;
   if (goal === wayBackOf(restore)) return [`${note}; this is the data from before the restore that was not completed`];
-  if (phase !== undefined) return [note];
+  const keeps = isSnapshot(goal) && restore.saved !== undefined && !spec.backup?.restore?.discard;
+  if (phase !== undefined)
+    return [keeps ? `${note}; the previous data is kept as a snapshot, up to the last write` : note];
   if (!isSnapshot(goal)) return [`${note}; writes that only lost members had are lost`];
   if (!answers) return [`${note}; the current data is lost`];
   const lost = "writes after the current data was saved are lost";
-  return [`${note}; ${spec.backup?.restore?.discard ? lost : "the current data is kept as a snapshot"}`];
+  return [
+    `${note}; ${spec.backup?.restore?.discard ? lost : "the current data is kept as a snapshot, and any later writes in a second one"}`,
+  ];
 }
 
 /**

@@ -133,7 +133,7 @@ export class DataRestore implements Restoring {
     const sources = await readSources(this.observation.cluster);
     const saved = await keepData(this.observation, this.spec);
     await this.record({ saved, ...sources });
-    return saved;
+    return `${saved}, which lacks any later writes`;
   }
 
   private async saveOwed(): Promise<string | undefined> {

@@ -1,4 +1,4 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -50,6 +50,26 @@ test.each(["synth", "timeline", "update"])(
     const command = `sleep 1; "${process.execPath}" dist/commands/${name}/cli.js --help; echo "exit $?" >&2`;
     const options = { cwd: repository, encoding: "utf8" };
     expect(execFileSync("sh", ["-c", `{ { ${command}; } | true; } 2>&1`], options)).toBe("exit 0\n");
+  },
+  60_000,
+);
+
+test.each([
+  ["SIGINT", "write", true],
+  ["SIGTERM", "delete-others", false],
+])(
+  "%s during the step %s of a restore ends the process, after a word on how to go on",
+  (signal, kind, areStopped) => {
+    const script = `
+      const { Terminal, onInterruption } = require("./dist/commands/update/terminal");
+      const terminal = new Terminal(require("./dist/commands/shared").STANDARD_STREAMS);
+      onInterruption(() => terminal.interrupted());
+      for (const kind of ["stop", "${kind}"]) terminal.begin({ step: { during: "restore", kind } });
+      setTimeout(() => {}, 50_000);
+      process.kill(process.pid, "${signal}");`;
+    const ended = spawnSync(process.execPath, ["-e", script], { cwd: repository, encoding: "utf8" });
+    expect(ended).toMatchObject({ signal, stderr: expect.stringContaining("Run it again") });
+    expect(/stay\s+stopped/.test(ended.stderr)).toBe(areStopped);
   },
   60_000,
 );

@@ -14,7 +14,8 @@ describe.each<[string, (stack: Stack) => void]>([
     mishap(stack);
     const { recorded, warnings } = await stack.succeed({ [key]: values[0] });
     expect(recorded).toEqual([]);
-    expect(warnings.join()).toContain(`write ${values[0]}/2`);
+    const effect = key === "restore" ? "replace the current data" : "do it again";
+    expect(warnings.join()).toContain(`write ${values[0]}/2 to ${effect}`);
     expect(warnings.join().includes("name another snapshot")).toBe(key === "restore");
     expect((await stack.succeed()).recorded).toEqual([]);
     expect((await stack.succeed({ [key]: `${values[0]}/2` })).recorded).not.toEqual([]);

@@ -143,7 +143,7 @@ test("the pod of the probe is placed like a member, is small, and is no member t
   expect(spec).toMatchObject({
     template: {
       metadata: { labels: { "app.kubernetes.io/component": "volume-probe" } },
-      spec: { ...pod, containers: [{ resources: { limits: { cpu: "100m", memory: "128Mi" } } }] },
+      spec: { ...pod, containers: [{ resources: { limits: { cpu: "100m", memory: "256Mi" } } }] },
     },
   });
 });

@@ -36,7 +36,7 @@ COUNTED = node tools/test.ts $(if $(TALLY),--tally="$(TALLY)")
 test: build ## Lint, type check, unit tests, a sample of the simulation, and the TLS changes on Kubernetes.
 	@$(COUNTED)
 
-test-rest: build ## What .ci/run adds: the slow unit tests, the rest of the simulation, the adapters, and one case of each kind on Kubernetes and on hosts.
+test-rest: build ## What .ci/run adds: the slow unit tests, most of the simulation, the adapters, and one case of each kind on Kubernetes and on hosts.
 	@$(COUNTED) --rest
 
 test-patch: ## The gate for a patch release: test and test-rest on a commit, with nothing skipped; FILE=PATH adds a long test.

@@ -19,9 +19,12 @@ const PROJECTS = {
   programs: ["integration/"],
   // The part of the simulation in `make test`. With `unit`, it should end within the waits of the end-to-end file beside it.
   sample: ["simulation/(faults|regressions|checks-can-fail|leases|users|restore|data-checks-can-fail)\\.test"],
+  // Minutes of searching, which `.ci/run` leaves to `make test-quick` and to a release.
+  searches: ["simulation/(precautions|client-promises|limits|put-back-hosts|revocation-drivers|removed-access)\\.test"],
   simulation: ["simulation/"],
   slow: [
-    "unit/components/(engine-log|new-keys|recorded-states|resource-options|outputs/every-key)",
+    "unit/components/(engine-log|new-keys|recorded-states|resource-options|outputs/)",
+    "unit/(examples|releases)/",
     "unit/config/unknown-values",
     "unit/docs/effects\\.test",
     "unit/package/second-copies",

@@ -12,7 +12,7 @@ import {
   takeSnapshot,
   withSnapshot,
 } from "./world/gitops-loss";
-import { GITOPS_STRIDE } from "./world/killed";
+import { GITOPS_STRIDE, sampled } from "./world/killed";
 import { ANY_NAME } from "./world/specs";
 
 jest.setTimeout(120_000);
@@ -299,7 +299,7 @@ describe("a snapshot is never restored twice", () => {
   });
 });
 
-describe.each(["kubectl", "argo"])("killed at every step with %s", (pipeline) => {
+describe.each(sampled(["kubectl", "argo"]))("killed at every step with %s", (pipeline) => {
   const cases = {
     "a restore": (_story, snapshot) => [restoring(PRODUCTION, snapshot), snapshot],
     "a recovery": (story) => {
@@ -323,7 +323,7 @@ describe.each(["kubectl", "argo"])("killed at every step with %s", (pipeline) =>
     expect(changes).toBeGreaterThan(15);
   }
 
-  test.each(Object.entries(cases))(
+  test.each(sampled(Object.entries(cases)))(
     "the next run finishes %s",
     (_name, prepare) =>
       everywhere(async (story, snapshot, disturb) => {

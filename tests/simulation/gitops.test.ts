@@ -6,7 +6,7 @@ import { renderLocked } from "../../construct/locked-cluster";
 import { failureText } from "../../engine/driver";
 import { killEverywhere, Scenario } from "./world";
 import { BASE, GitOpsStory } from "./world/gitops";
-import { GITOPS_STRIDE } from "./world/killed";
+import { GITOPS_STRIDE, sampled } from "./world/killed";
 import { ANY_NAME } from "./world/specs";
 
 // Each test runs several whole updates.
@@ -89,11 +89,13 @@ test.each([
   expect([readFileSync(story.lock, "utf8"), restarts(story), story.applies]).toEqual([file, before, []]);
 });
 
-describe.each([
-  ["adding TLS", {}, own(1), "kubectl"],
-  ["a CA rotation", own(1), own(2), "argo"],
-  ["removing TLS", A, {}, "kubectl"],
-])("killed during %s", (_, from, to, pipeline) => {
+describe.each(
+  sampled([
+    ["adding TLS", {}, own(1), "kubectl"],
+    ["a CA rotation", own(1), own(2), "argo"],
+    ["removing TLS", A, {}, "kubectl"],
+  ]),
+)("killed during %s", (_, from, to, pipeline) => {
   test.each([
     ["finishes", to],
     ["goes back after a revert", from],

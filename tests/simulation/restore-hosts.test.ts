@@ -4,17 +4,19 @@ import { HostError } from "../../engine/adapters/hosts/host-error";
 import { BACKED_UP } from "./world/hosts/restoring";
 import { HostsScenario } from "./world/hosts/scenario";
 import { liveOnHosts } from "./world/hosts/schedule";
-import { killEverywhere, QUICK_STRIDE } from "./world/killed";
+import { killEverywhere, QUICK_STRIDE, sampled } from "./world/killed";
 
 /** The long search kills at every step. */
 const STRIDE = QUICK_STRIDE === 1 ? 1 : 2 * QUICK_STRIDE;
 
-test.each([
-  ["recover", false],
-  ["recover", true],
-  ["restore", false],
-  ["restore", true],
-])(
+test.each(
+  sampled([
+    ["recover", false],
+    ["recover", true],
+    ["restore", false],
+    ["restore", true],
+  ]),
+)(
   "%s on hosts, killed on the way; reverted: %s",
   async (change, revert) => {
     const steps = await killEverywhere(async (kill) => {

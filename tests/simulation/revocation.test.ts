@@ -2,7 +2,7 @@ import "./world/quick";
 import { certificateOf } from "../../config";
 import { ANY_NAME, giveSecret, killEverywhere, Scenario, tlsSpec } from "./world";
 import { CA_A } from "./world/client-story";
-import { QUICK_STRIDE } from "./world/killed";
+import { QUICK_STRIDE, sampled } from "./world/killed";
 import { preview, refresh } from "./world/program";
 import { asReader } from "./world/reader";
 import { Thief } from "./world/revocation";
@@ -181,7 +181,7 @@ describe.each(Object.entries({ "tls.issuerRef": CA_A, "tls.ca": { ca: {} } }))("
     [false, true].map((reverts) => [name, reverts, remedy]),
   );
 
-  test.each(cases)("around %s (reverted: %s)", async (name, reverts, remedy) => {
+  test.each(sampled(cases))("around %s (reverted: %s)", async (name, reverts, remedy) => {
     await killEverywhere(
       async (kill) => {
         const story = await Story.begin(source, { replicas: name === "a new generation" ? 3 : 1 });

@@ -2,11 +2,11 @@ import { join } from "node:path";
 import { repository } from "../cluster/clone.ts";
 import { sum } from "../tally.ts";
 import { endToEnd } from "./end-to-end.ts";
-import { adapters, hosts, inTheWaits, programs, simulation, slowUnit } from "./projects.ts";
+import { adapters, hosts, inTheWaits, programs } from "./projects.ts";
 import type { Suite } from "./suite.ts";
 import { SUITES } from "./suites.ts";
 
-/* CI runs the suites lint, typecheck, unit, simulation, hosts and main, and one file of adoption. These two halves divide them. */
+/* CI runs the suites lint, typecheck, unit, hosts and main, most of the simulation, and one file of adoption. These two halves divide them. */
 
 /** Removes and adds TLS, changes the CA and rotates, on three members under load. */
 const MAIN_JOB = "tests/e2e/three-members.test.ts";
@@ -24,8 +24,7 @@ const folder = `${process.env.PULUMI_ETCD_E2E_FOLDER ?? join(repository, "node_m
 
 /** `make test-rest` */
 export const SECOND_HALF: Record<string, Suite> = {
-  simulation: simulation("simulation"),
-  slow: slowUnit,
+  simulation: inTheWaits("slow unit tests and the simulation", "slow", "simulation"),
   programs,
   hosts,
   // The adapters mostly wait, and the machines have their own network.

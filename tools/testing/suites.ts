@@ -31,7 +31,7 @@ export const SUITES: Record<string, Suite> = {
   lint: { run: () => check("lint", ["npm", "run", "--silent", "lint"]) },
   typecheck: { run: () => check("type check", ["npm", "run", "--silent", "typecheck"]) },
   unit: { run: unit },
-  simulation: simulation("sample", "simulation"),
+  simulation: simulation("sample", "simulation", "searches"),
   main: onKubernetes("{,faults/}!(*-full)"),
   operations: onKubernetes("*-full"),
   faults: onKubernetes("faults/*-full"),

@@ -35,7 +35,8 @@ describe("the halves of CI", () => {
 
   test("together run everything but the long suites, and nothing twice", () => {
     const files = [
-      "{unit,simulation}/**/*",
+      "unit/**/*",
+      "simulation/**/!(precautions|client-promises|limits|put-back-hosts|revocation-drivers|removed-access)",
       "integration/!(monitoring|install|fetch)/**/*",
       "hosts/ssh/**/!(*-full)",
       "hosts/adoption/one-layout",

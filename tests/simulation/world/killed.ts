@@ -15,6 +15,10 @@ export const QUICK_STRIDE = strideOf(3, 23);
 /** An update through a lock file makes several times as many changes. */
 export const GITOPS_STRIDE = strideOf(13, 61);
 
+/** For slow searches: a release tries every case, and CI the first. */
+export const sampled = (cases) =>
+  process.env.ROLLOUT_SCHEDULES || process.env.PULUMI_ETCD_E2E_FULL ? cases : cases.slice(0, 1);
+
 /**
  * Kills the engine around its first change, its second, and so on until it ends before the kill comes. Returns the number of
  * changes. `stride`: only around every so many, and on the way to the last, which is found by halving.

@@ -154,7 +154,7 @@ test("the provider process ends only after its Pulumi engine has ended", async (
   await new Promise((resolve) => setTimeout(resolve, 2500));
   expect(ended).toBe(0);
   await new Promise((resolve) => server.close(resolve));
-  await new Promise((resolve) => setTimeout(resolve, 4500));
+  for (let look = 0; look < 45; look++) await new Promise((resolve) => setTimeout(resolve, 100));
   expect(ended).toBe(1);
 }, 15_000);
 

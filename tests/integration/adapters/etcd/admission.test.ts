@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { request } from "node:https";
 import { certificateOf, memberHost, parseSpec } from "../../../../config";
 import { TLS } from "../../../../manifests";
-import { describeWithEtcd, eventually } from "./etcd-process";
+import { describeWithEtcd, eventually, RELEASES } from "./etcd-process";
 import { RenderedMembers } from "./rendered-members";
 import { TestAuthority } from "./tls-material";
 
@@ -32,7 +32,7 @@ describeWithEtcd("whom a member admits", () => {
     for (const each of [trusted, other]) each.remove();
   });
 
-  describe.each(["etcd", "etcd-3.6", "etcd-3.5"])("%s", (binary) => {
+  describe.each(RELEASES)("%s", (binary) => {
     test.each([0, 1, 2])("with %i limits", async (limits) => {
       const tls = { issuerRef: { name: "ca" }, clients: [{ name: "orders" }], ...LIMITS[limits] };
       const { spec } = parseSpec({ name: "db", namespace: "orders", replicas: 1, tls });

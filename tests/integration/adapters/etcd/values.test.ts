@@ -6,7 +6,7 @@ import { minorOf } from "../../../../config";
 import { NOT_RESERVED } from "../../../../config/input/reserved-flags";
 import { FLAGS, flagProblem, flagProblems } from "../../../../config/rules/etcd-flags";
 import { goVariableProblem } from "../../../../config/rules/go-variables";
-import { describeWithEtcd, findEtcd } from "./etcd-process";
+import { describeWithEtcd, findEtcd, RELEASES } from "./etcd-process";
 
 jest.setTimeout(60_000);
 
@@ -117,7 +117,7 @@ const VARIABLES = {
 
 const casesOf = (table) => Object.entries(table).flatMap(([name, values]) => values.map((value) => [name, value]));
 
-describe.each(["etcd", "etcd-3.6", "etcd-3.5"])("%s", (binary) => {
+describe.each(RELEASES)("%s", (binary) => {
   describeWithEtcd(
     "refuses the same values as the preview",
     () => {

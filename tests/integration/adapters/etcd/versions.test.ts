@@ -5,9 +5,9 @@ import { EtcdAdapter } from "../../../../engine/adapters";
 import type { MemberAddress, MemberVersions } from "../../../../engine/ports";
 import {
   describeWithEtcd,
-  type EtcdBinary,
   eventually,
   findEtcd,
+  RELEASES,
   TestCluster,
   type TestMember,
   testMembers,
@@ -18,7 +18,7 @@ jest.setTimeout(60_000);
 
 const DEADLINE_MS = 2000;
 
-describe.each<EtcdBinary>(["etcd", "etcd-3.6", "etcd-3.5"])("%s", (binary) => {
+describe.each(RELEASES)("%s", (binary) => {
   describeWithEtcd(
     "versions of three members",
     () => {

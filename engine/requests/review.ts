@@ -79,19 +79,19 @@ function usedReason({ declined }: Entry): string {
 }
 
 /** Explains why a request is skipped, and what to write instead. */
-export function skipWarning(request: Request, { entries }: Ledger, reason: string, meant?: string): string {
+export function skipWarning(request: Request, ledger: Ledger, reason: string, meant?: string): string {
+  const { entries } = ledger;
   const next = meant === undefined ? anew(request, entries) : unused({ kind: request.kind, value: meant }, entries);
-  const purpose = meant === undefined ? repetition(request, entries) : "if you mean the broken member";
+  const purpose = meant === undefined ? repetition(entryFor(ledger, request)) : "if you mean the broken member";
   // Only the user knows whether the name was mistyped, or the snapshot is not there yet.
   const other = request.kind === "restore" ? "name another snapshot, " : "";
   return notCarriedOut(request, reason, `${FINAL}: ${other}remove the setting, or write ${next.value} ${purpose}`);
 }
 
 /** After a revert, the config has a value that has succeeded, and nobody should take its repetition for a repair. */
-function repetition({ kind, value }: Request, entries: Ledger["entries"]): string {
-  const isDone = entries.some((entry) => entry.kind === kind && entry.value === value && entry.declined === undefined);
-  if (!isDone) return "to retry";
-  return kind === "restore" ? "to replace the current data with this snapshot" : "to do it again";
+function repetition(entry: Entry | undefined): string {
+  if (!entry || entry.declined !== undefined) return "to retry";
+  return entry.kind === "restore" ? "to replace the current data with this snapshot" : "to do it again";
 }
 
 function notCarriedOut(request: Request, reason: string, fix: string): string {
